@@ -29,9 +29,9 @@ std::vector<HelpPage> help_pages() {
       .summary = "test whether an allocation is ready for jobs",
       .description =
           "`superstep check` is a short test of an allocation (the nodes given to a job). It checks "
-          "that all nodes have the same build, how ranks are bound to cores, latency and bandwidth, a "
-          "file that all ranks write, checkpoint speed, one-sided communication, a small training job, and whether a "
-          "job "
+          "that all nodes have the same build, how ranks are bound to cores, latency and bandwidth, the "
+          "memory and the temporary folder of each node, a file that all ranks write, checkpoint speed, one-sided "
+          "communication, a small training job, and whether a job "
           "survives a killed rank and a lost node. Each warning or failure names its remedy. If you "
           "start the check itself with mpirun, it skips the training job and the tests that kill ranks.",
       .usage = "check --dir DIR [OPTIONS] [-- mpirun -n P]",

@@ -1,5 +1,7 @@
 #include "check.hpp"
 
+#include <algorithm>
+#include <cctype>
 #include <condition_variable>
 #include <cstdlib>
 #include <filesystem>
@@ -28,6 +30,7 @@ namespace {
 constexpr std::string_view kMarkOfFindings = "superstep finding: ";
 constexpr std::string_view kMarkOfTheEnd = "superstep probes have ended";
 constexpr const char* kRemedyForStorage = "choose a folder with room, on a file system that all nodes mount";
+constexpr const char* kRemedyForTemporaryFiles = "set TMPDIR to a folder on a disk that answers";
 constexpr const char* kRemedyForLinks =
     "name one network that all nodes have, with OMPI_MCA_btl_tcp_if_include or UCX_NET_DEVICES";
 constexpr const char* kRemedyForWindows =
@@ -77,6 +80,8 @@ class Probing {
     probe("build", kRemedyForLinks, [&] { return probe_builds(comm_, ranks); });
     probe("binding", kRemedyForLinks, [&] { return probe_binding(comm_, ranks); });
     probe("network", kRemedyForLinks, [&] { return probe_network(comm_, ranks); });
+    probe("memory", kRemedyForLinks, [&] { return probe_memory(comm_, ranks); });
+    probe("temp folder", kRemedyForTemporaryFiles, [&] { return probe_temporary_folder(comm_, ranks); });
     if (probe("shared file", kRemedyForStorage, [&] { return probe_shared_file(comm_, ranks, folder); }))
       probe("checkpoints", kRemedyForStorage, [&] { return probe_checkpoints(comm_, folder); });
     else
@@ -144,6 +149,24 @@ void warn_of_unchecked_nodes(const Timeline& timeline, Findings& findings) {
        "leave the launcher's number out, so that the check runs on all tasks"});
 }
 
+/// With cgroup v2, jobacct_gather/cgroup takes the page cache for memory of the job. Unless the cgroup has a limit,
+/// nothing makes the kernel free it.
+void warn_of_counted_page_cache(Findings& findings) {
+  if (supervise::slurm::job_id().empty()) return;
+  std::string settings = supervise::slurm::scontrol({"show", "config"}).output;
+  std::erase(settings, ' ');
+  std::ranges::transform(settings, settings.begin(),
+                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  const auto has = [&](const char* text) { return settings.contains(text); };
+  if (!has("overmemorykill") || !has("jobacct_gather/cgroup") || has("no_file_cache") || has("cgroup/v1") ||
+      (has("task/cgroup") && has("constrainramspace=yes")))
+    return;
+  findings.add({"page cache", Verdict::warning,
+                "with cgroup v2, this Slurm counts cached files as memory, and kills a job for them (OverMemoryKill)",
+                "ask for memory that also holds a job's input, temporary files and results, or have the site set "
+                "JobAcctGatherParams=no_file_cache or ConstrainRAMSpace=yes"});
+}
+
 std::string remedy_for_launch(const Timeline& timeline) {
   if (is_in_shell_of_srun())
     return "this is a shell of `srun --pty`, in which launchers may not work; take one of salloc";
@@ -208,6 +231,7 @@ int check_by_launching(const CheckOptions& options, Words launcher, int ranks) {
   Findings findings(options.json);
   const bool can_launch =
       launch_probes(options, launcher, command.ranks, folder.path(), findings) && findings.has_passed("build");
+  warn_of_counted_page_cache(findings);
   if (can_launch && findings.has_passed("shared file")) {
     supervise::LaunchCommand pstrain = command;
     pstrain.words.back() = program_path("pstrain");

@@ -1,8 +1,9 @@
-// Builds, binding and windows.
+// Builds, binding, memory and windows.
 #include <algorithm>
 #include <array>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 
 #include <fmt/format.h>
@@ -16,23 +17,12 @@
 #include "core/run/served_windows.hpp"
 #include "core/run/started_alike.hpp"
 #include "core/threads/core_share.hpp"
+#include "core/threads/memory.hpp"
 #include "probes.hpp"
 #include "run/mpi_settings/transport.hpp"
 
 namespace command {
 namespace {
-
-std::vector<std::string> gather_texts(const core::Communicator& comm, const std::string& mine) {
-  std::vector<std::size_t> lengths;
-  const std::vector<char> all = core::all_gather_varying(comm, std::span<const char>(mine), &lengths);
-  std::vector<std::string> texts;
-  const char* next = all.data();
-  for (const std::size_t length : lengths) {
-    texts.emplace_back(next, length);
-    next += length;
-  }
-  return texts;
-}
 
 /// "ranks 0-1 on a share the processor 0", for each set of processors that more ranks are confined to than it has.
 std::vector<std::string> crowded_processors(std::span<const core::Binding> ranks, std::size_t& fewest) {
@@ -59,6 +49,18 @@ std::vector<std::string> crowded_processors(std::span<const core::Binding> ranks
 }
 
 } // namespace
+
+std::vector<std::string> gather_texts(const core::Communicator& comm, const std::string& mine) {
+  std::vector<std::size_t> lengths;
+  const std::vector<char> all = core::all_gather_varying(comm, std::span<const char>(mine), &lengths);
+  std::vector<std::string> texts;
+  const char* next = all.data();
+  for (const std::size_t length : lengths) {
+    texts.emplace_back(next, length);
+    next += length;
+  }
+  return texts;
+}
 
 std::string mpi_name() {
   std::array<char, MPI_MAX_LIBRARY_VERSION_STRING> text{};
@@ -113,6 +115,19 @@ Finding probe_binding(const core::Communicator& comm, std::span<const core::Bind
     finding.text += fmt::format("; up to {} cores of a node stay idle", idle);
     finding.remedy = "start more ranks, or give each more cores: mpirun --map-by slot:PE=THREADS, or --bind-to none";
   }
+  return finding;
+}
+
+Finding probe_memory(const core::Communicator& comm, std::span<const core::Binding> ranks) {
+  const std::vector<std::uint64_t> available = core::all_gather(comm, core::available_bytes());
+  std::map<std::string, std::uint64_t> by_host;
+  for (std::size_t rank = 0; rank < available.size(); ++rank) by_host.emplace(ranks[rank].host, available[rank]);
+  const auto [least, most] = std::ranges::minmax(by_host | std::views::values);
+  const auto smallest = std::ranges::find(by_host, least, [](const auto& host) { return host.second; });
+  Finding finding{"memory", Verdict::ok,
+                  fmt::format("a job may take {} on {}", core::bytes_text(least), smallest->first)};
+  if (by_host.size() > 1) finding.text += fmt::format(", and up to {} on the other nodes", core::bytes_text(most));
+  finding.details = {{"bytes_by_host", by_host}};
   return finding;
 }
 

@@ -1,13 +1,18 @@
-// A file that all ranks write, and a checkpoint.
+// A temporary file of each rank, a file that all ranks write, and a checkpoint.
 #include <algorithm>
+#include <filesystem>
+#include <map>
 #include <set>
 
 #include <fmt/format.h>
 
 #include "core/detail/checkpoint/store.hpp"
 #include "core/detail/clock.hpp"
+#include "core/detail/files/scratch_file.hpp"
+#include "core/detail/out_of_memory.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/file_system.hpp"
+#include "core/files/temporary_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/random.hpp"
@@ -33,7 +38,58 @@ std::vector<std::string> hosts_where(const core::Communicator& comm, std::span<c
   return {hosts.begin(), hosts.end()};
 }
 
+/// Throws InputError if the folder is absent or in memory, and Error if its disk fails.
+void try_temporary_file(int rank) {
+  constexpr std::size_t kWords = 1 << 17;
+  const std::vector<std::uint64_t> written = words_of(rank, kWords);
+  std::vector<std::uint64_t> found(kWords);
+  core::ScratchFile file;
+  file.append(std::as_bytes(std::span(written)));
+  file.read(0, std::as_writable_bytes(std::span(found)));
+  core::confirm_temporary_files();
+  if (found != written) throw core::Error(core::large_files_directory() + " returns other bytes than were written");
+}
+
 } // namespace
+
+Finding probe_temporary_folder(const core::Communicator& comm, std::span<const core::Binding> ranks) {
+  const std::string folder = core::large_files_directory();
+  Verdict verdict = Verdict::ok;
+  std::string fault;
+  try {
+    try_temporary_file(comm.rank());
+  } catch (const core::Error& error) {
+    // Without a folder, jobs run if they fit into memory. A disk that fails ends them.
+    verdict = dynamic_cast<const core::InputError*>(&error) != nullptr ? Verdict::warning : Verdict::failed;
+    fault = error.what();
+    core::forget_temporary_failures();
+  }
+  std::error_code unknown;
+  const std::uint64_t free = std::filesystem::space(folder, unknown).available;
+  const std::vector<std::uint64_t> free_bytes = core::all_gather(comm, unknown ? 0 : free);
+  const std::vector<std::string> folders = gather_texts(comm, folder), faults = gather_texts(comm, fault);
+
+  Finding finding{"temp folder", std::ranges::max(core::all_gather(comm, verdict)), ""};
+  const bool is_sound = finding.verdict == Verdict::ok;
+  std::map<std::string, std::set<std::string>> hosts; // by their fault, or else by their folder
+  for (std::size_t rank = 0; rank < ranks.size(); ++rank) {
+    finding.details[ranks[rank].host] = {{"folder", folders[rank]}, {"free_bytes", free_bytes[rank]}};
+    if (const std::string& text = is_sound ? folders[rank] : faults[rank]; !text.empty())
+      hosts[text].insert(ranks[rank].host);
+  }
+  std::vector<std::string> kinds;
+  kinds.reserve(hosts.size());
+  for (const auto& [text, names] : hosts)
+    kinds.push_back(fmt::format("{} (on {})", text, some_of(std::vector(names.begin(), names.end()))));
+  finding.text = some_of(kinds);
+  if (is_sound)
+    finding.text += fmt::format(", with at least {} free", core::bytes_text(std::ranges::min(free_bytes)));
+  else
+    finding.remedy =
+        "a job that outgrows its memory needs a disk with room, local or shared: name a folder there in "
+        "TMPDIR or --temp-dir";
+  return finding;
+}
 
 Finding probe_shared_file(const core::Communicator& comm, std::span<const core::Binding> ranks,
                           const std::string& folder) {

@@ -45,9 +45,9 @@ class Check(CliTest):
 
     def test_a_sound_allocation(self):
         found = self.findings(run("superstep", *self.options, "--", *LAUNCHER, 2, timeout=120), 0)
-        self.assertEqual(list(found), ["build", "binding", "network", "shared file", "checkpoints", "windows", "training",
-                                       "relaunch", "in place", "lost node"])
-        for subject in "build", "network", "shared file", "windows", "training", "relaunch":
+        self.assertEqual(list(found), ["build", "binding", "network", "memory", "temp folder", "shared file", "checkpoints",
+                                       "windows", "training", "relaunch", "in place", "lost node"])
+        for subject in "build", "network", "memory", "temp folder", "shared file", "windows", "training", "relaunch":
             self.assertEqual(found[subject]["verdict"], "ok", found[subject])
         self.assertGreater(found["checkpoints"]["details"]["bytes"], 32 << 20)
         if has_ulfm():
@@ -81,6 +81,26 @@ class Check(CliTest):
         found = self.findings(ended, 1)
         self.assert_found(found["shared file"], "failed", "not shared")
         self.assertEqual([found[subject]["verdict"] for subject in ("checkpoints", "windows")], ["skipped", "ok"])
+
+    def test_the_memory_and_the_temporary_folder_of_each_rank(self):
+        # MPI needs a folder too, so the check's ranks keep the launcher's for it.
+        first = ["env", f"TMPDIR={self.work}/absent", f"OMPI_MCA_orte_tmpdir_base={self.work}", BIN / "superstep", *self.options]
+        ended = run("superstep", *self.options, before=[*LAUNCHER, "1", *first, ":", "-n", "1"],
+                    environment={"SLURM_MEM_PER_NODE": "300"})
+        found = self.findings(ended, 0)
+        self.assert_found(found["temp folder"], "warning", r"/absent: No such file or directory \(on [^,]*\)$")
+        self.assert_found(found["memory"], "ok", r"a job may take [23]\d\d MB on ")
+
+    def test_a_slurm_that_kills_for_cached_files(self):
+        (self.work / "mpirun").write_text("#!/bin/sh\nexit 1\n")
+        (self.work / "scontrol").write_text('#!/bin/sh\necho "JobAcctGatherType = jobacct_gather/cgroup"; echo "$SETTINGS"\n')
+        for program in "mpirun", "scontrol":
+            (self.work / program).chmod(0o755)
+        for settings, kills in (("JobAcctGatherParams = OverMemoryKill", True), ("JobAcctGatherParams = (null)", False),
+                                ("JobAcctGatherParams = OverMemoryKill,no_file_cache", False)):
+            job = {"SLURM_JOB_ID": "7", "SETTINGS": settings, "PATH": f"{self.work}:{os.environ['PATH']}"}
+            found = self.findings(run("superstep", *self.options, "--", self.work / "mpirun", "-n", 2, environment=job), 1)
+            self.assertEqual("page cache" in found, kills, settings)
 
     def test_different_builds(self):
         program = (BIN / "superstep").read_bytes()
