@@ -72,12 +72,8 @@ TEST(DiskMemory, KeepsAProcessWithinItsLimit) {
   for (std::size_t i = 0; i < large.size(); ++i) wrong += large[i] != i * 3 ? 1U : 0U;
   EXPECT_EQ(wrong, 0U);
   EXPECT_TRUE(std::filesystem::is_empty(directory.path())) << "its files have no names";
-}
-
-TEST(DiskMemory, IsForArraysMadeInItsScope) {
-  const UntouchedVector<std::byte> in_memory(256 * kMebi, std::byte{1});
-  usleep(100'000);
-  EXPECT_GT(resident_bytes(), 256 * kMebi) << "it cannot be given back";
+  EXPECT_THROW(UntouchedVector<std::byte>(256 * kMebi), OverLimit) << "an array outside that scope stays in memory";
+  end_memory_limit();
 }
 
 /// While it lives, the process may take so much more than it has.

@@ -10,8 +10,8 @@
 #include <fmt/format.h>
 
 #include "core/detail/out_of_memory.hpp"
+#include "core/limit_error.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/threads/process_limit.hpp"
 
 namespace core {
 

@@ -76,6 +76,8 @@ class Budget {
   detail::ProcessLimit share;
 
   void set_limit(detail::ProcessLimit limit) {
+    const std::scoped_lock lock(mutex_of_share_);
+    promised_ = 0;
     share = std::move(limit);
     limit_bytes = share.bytes;
     need_at_ceiling = 0;
@@ -90,7 +92,7 @@ class Budget {
 
   [[nodiscard]] std::uint64_t in_use(ResidentMemory now = resident_memory()) {
     if (!arrays.any_on_disk()) other_shared_ = now.shared;
-    return now.anonymous + std::min(now.shared, other_shared_);
+    return without_arrays(now);
   }
   [[nodiscard]] std::uint64_t room() {
     const std::uint64_t limit = limit_bytes;
@@ -117,6 +119,21 @@ class Budget {
     return lack_of_disk_.empty() ? line : line + "; the disk would help, but " + lack_of_disk_;
   }
 
+  /// Throws OverLimit unless so many further bytes fit. A block takes memory only when its thread writes to it, so the
+  /// blocks that other threads have just been given must count too.
+  void admit(std::uint64_t bytes) {
+    const std::uint64_t margin = last_reserve_of(share.bytes);
+    std::uint64_t used = in_use();
+    if (promised_to_ != std::this_thread::get_id() && promised_ > used && !allows(promised_ + bytes, margin)) {
+      used = settled_use(used);
+      promised_ = 0;
+    }
+    if (!allows(used + bytes, margin)) throw OverLimit(refusal(used + bytes));
+    const bool is_alone = promised_ <= used || promised_to_ == std::this_thread::get_id();
+    promised_to_ = is_alone ? std::this_thread::get_id() : std::thread::id();
+    promised_ = (is_alone ? used : promised_) + bytes;
+  }
+
   bool use_disk() {
     if (failure_) std::rethrow_exception(std::exchange(failure_, nullptr));
     throw_noted_scratch_failure();
@@ -124,6 +141,7 @@ class Budget {
     try {
       require_scratch_directory();
     } catch (const InputError& error) {
+      const std::scoped_lock lock(mutex_of_share_);
       lack_of_disk_ = error.what();
       return false;
     }
@@ -150,6 +168,19 @@ class Budget {
   }
 
  private:
+  [[nodiscard]] std::uint64_t without_arrays(ResidentMemory now) const {
+    return now.anonymous + std::min<std::uint64_t>(now.shared, other_shared_);
+  }
+
+  /// Waits until the memory in use has stopped growing.
+  std::uint64_t settled_use(std::uint64_t used) {
+    for (std::uint64_t before = 0; used > before + detail::kLargeBlock && used < promised_;) {
+      std::this_thread::sleep_for(std::chrono::milliseconds(2));
+      before = std::exchange(used, in_use(trim(0)));
+    }
+    return used;
+  }
+
   ResidentMemory drop_pages() {
     arrays.drop_pages();
     const ResidentMemory now = resident_memory();
@@ -163,14 +194,25 @@ class Budget {
   } catch (const std::system_error&) { // NOLINT(bugprone-empty-catch): other threads look at the memory too
   }
 
-  /// Sees what is allocated and mapped between two calls of the functions above.
+  /// Sees what is allocated and mapped between two calls of the functions above. It never waits for `mutex`: on a busy
+  /// host, the thread that has it may not run for a long time, while others take memory.
   [[noreturn]] void watch() {
     ask_for_short_time_slices();
     holds_budget = true;
     for (;;) {
-      std::unique_lock lock(mutex);
       const std::uint32_t seen = limits_set_.load();
-      const auto pause = limit_bytes == kNoLimit ? std::chrono::microseconds{0} : pause_at(look()); // 0: without an end
+      ResidentMemory now;
+      if (const std::unique_lock lock(mutex, std::try_to_lock); lock.owns_lock() && limit_bytes != kNoLimit)
+        now = use_disk_in_time();
+      else
+        now = resident_memory();
+      std::unique_lock lock(mutex_of_share_);
+      if (limits_set_.load() != seen) continue;
+      std::chrono::microseconds pause{0}; // without an end
+      if (limit_bytes != kNoLimit) {
+        end_job_near_limit(without_arrays(now));
+        pause = pause_at(now.total());
+      }
       lock.unlock();
       limits_set_.sleep_while(seen, pause);
     }
@@ -186,26 +228,32 @@ class Budget {
     return std::chrono::microseconds(std::max(least, std::min(unused / kBytesMappedInAMicrosecond, kMostMicroseconds)));
   }
 
-  /// Returns the resident bytes.
-  std::uint64_t look() noexcept try {
+  /// Returns the memory afterwards.
+  ResidentMemory use_disk_in_time() noexcept try {
     const ResidentMemory now = trim(0);
-    const std::uint64_t limit = limit_bytes, used = in_use(now);
-    if (!is_short && used + detail::reserve_of(limit) > limit && use_disk()) return resident_memory().total();
-    if (!allows(used, last_reserve_of(limit))) {
-      need_at_ceiling = used;
-      const detail::LastResort end = last_resort;
-      if (end != nullptr && !allows(used, last_reserve_of(limit) / 2)) end(refusal(used));
-    }
-    return now.total();
+    const std::uint64_t limit = limit_bytes;
+    return !is_short && in_use(now) + detail::reserve_of(limit) > limit && use_disk() ? resident_memory() : now;
   } catch (...) { // a full disk, for the thread that needs room next
     failure_ = std::current_exception();
-    return 0;
+    return resident_memory();
   }
 
+  void end_job_near_limit(std::uint64_t used) const {
+    const std::uint64_t margin = last_reserve_of(share.bytes);
+    if (allows(used, margin)) return;
+    const bool has_used_disk = is_short || !lack_of_disk_.empty();
+    if (has_used_disk) need_at_ceiling = used;
+    const detail::LastResort end = last_resort;
+    if (end != nullptr && !allows(used, margin / 2)) end(refusal(used));
+  }
+
+  std::mutex mutex_of_share_; // `share` and lack_of_disk_ are written under both mutexes, and read under either
   WakingWord limits_set_;
   pid_t watched_process_ = 0;
-  std::string lack_of_disk_;       // why the folder for temporary files is of no use
-  std::uint64_t other_shared_ = 0; // resident bytes of files that are no arrays, when that was last known
+  std::string lack_of_disk_;                    // why the folder for temporary files is of no use
+  std::uint64_t promised_ = 0;                  // the memory in use once the admitted blocks are written
+  std::thread::id promised_to_;                 // the thread of all these blocks, if they have one
+  std::atomic<std::uint64_t> other_shared_ = 0; // resident bytes of files that are no arrays, when that was last known
   std::exception_ptr failure_;
 };
 
@@ -286,11 +334,8 @@ bool make_room(std::uint64_t bytes) {
 void require_memory(std::uint64_t bytes) {
   if (limit_bytes == kNoLimit) return;
   require_limit_kept();
-  if (make_room(bytes)) return;
-  with_budget([&](Budget& b) {
-    const std::uint64_t need = b.in_use() + std::min(bytes, kNoLimit / 4);
-    if (!b.allows(need, last_reserve_of(limit_bytes))) throw OverLimit(b.refusal(need));
-  });
+  make_room(bytes);
+  with_budget([&](Budget& b) { b.admit(std::min(bytes, kNoLimit / 4)); });
 }
 
 void require_limit_kept() {

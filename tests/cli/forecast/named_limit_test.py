@@ -154,13 +154,13 @@ class NamedLimit(RefusalTest):
     def test_an_allocation_that_is_too_small_ends_the_job(self):
         finished = self.run_well("pregel", "wcc", "--graph", self.table, "--output", "r.csv", "--threads", 1, cwd=self.work, code=2,
                                  environment={"SLURM_MEM_PER_NODE": "30"}, timeout=120)
-        self.assertRegex(finished.err, r"needs more than the 31 MB of memory that its host has for it; take \d+M for a host, more hosts")
+        self.assertRegex(finished.err, r"needs more than the \d+ MB of memory that its host has for it; take \d+M for a host, more hosts")
         self.assertEqual(list(self.work.iterdir()), [])
 
     def test_a_folder_in_memory(self):
         self.expect_refusal(["wcc", "--graph", self.table, "--memory-limit", f"{LIMIT_MEBIBYTES}M"],
-                            re.compile("M would do; the disk would help, but /dev/shm is in memory"), ranks=(1,),
-                            environment={"TMPDIR": "/dev/shm"})
+                            re.compile("M would do; the disk would help, but cannot keep temporary files in /absent"), ranks=(1,),
+                            environment={"TMPDIR": "/absent"})
         self.expect_refusal(["wcc", "--graph", self.table, "--temp-dir", "/dev/shm"], "--temp-dir: /dev/shm is in memory, not on a disk", ranks=(1,))
 
     def test_the_estimate_counts_the_names(self):

@@ -9,7 +9,7 @@
 #include <sys/types.h>
 
 #include "core/detail/threads/memory_budget.hpp"
-#include "core/error.hpp"
+#include "core/limit_error.hpp"
 
 namespace core::detail {
 
@@ -21,12 +21,6 @@ struct ProcessLimit {
   bool is_stated = true;          ///< by the user; otherwise it is what the host has
   int ranks = 1;                  ///< of the host, each with such a share
   std::vector<pid_t> lenders{};   ///< those of them whose unused memory this rank may take
-};
-
-/// What OverLimit becomes once all ranks have agreed on it.
-class LimitError : public InputError {
- public:
-  using InputError::InputError;
 };
 
 /// Arrays that are on disk stay there.
