@@ -145,6 +145,7 @@ class Budget {
       lack_of_disk_ = error.what();
       return false;
     }
+    (void)in_use();
     is_short = true;
     next_look = BudgetClock::time_point(); // other threads wait in keep_memory_limit()
     give_back_unused_memory();
@@ -161,7 +162,7 @@ class Budget {
   /// too little, they get kLeastWindow nevertheless, or the job would make no progress. Returns the memory afterwards.
   ResidentMemory trim(std::uint64_t coming) {
     const std::uint64_t limit = limit_bytes;
-    const std::uint64_t margin = std::max(std::clamp(limit / 6, kLeastWindow, 4 * kLeastWindow), limit / 32);
+    const std::uint64_t margin = std::max(std::clamp(limit / 6, kLeastWindow, 8 * kLeastWindow), limit / 8);
     const ResidentMemory now = resident_memory();
     if (now.total() + coming + margin <= limit || now.total() <= in_use(now) + kLeastWindow) return now;
     return drop_pages();
@@ -184,7 +185,8 @@ class Budget {
   ResidentMemory drop_pages() {
     arrays.drop_pages();
     const ResidentMemory now = resident_memory();
-    other_shared_ = now.shared;
+    // If this thread has not run for a while, others have mapped pages again. A real growth shows in every measurement.
+    other_shared_ = std::min(now.shared, other_shared_ + kMebibyte);
     return now;
   }
 

@@ -64,6 +64,15 @@ static pregel::GraphShare share_of(const pregel::DistributedGraph& graph) {
   return share;
 }
 
+/// A thread maps the arcs of a block of vertices between two looks at the memory, and an eighth of the limit is kept for
+/// the pages of all threads.
+static std::uint64_t room_for_pages(const pregel::GraphShare& share) {
+  constexpr double kVerticesOfABlock = 4096, kMostArcs = 1 << 21, kBytesOfAnArc = 8;
+  if (!core::detail::is_short_of_memory()) return 0;
+  const double arcs = std::min(kMostArcs, kVerticesOfABlock * share.arcs / std::max(1.0, share.vertices));
+  return static_cast<std::uint64_t>(8 * kBytesOfAnArc * arcs);
+}
+
 static double name_bytes_of(const pregel::LoadedGraph& loaded) {
   if (!loaded.names || loaded.names->local_list().size() == 0) return 0;
   const pregel::detail::NameList& list = loaded.names->local_list();
@@ -91,7 +100,7 @@ std::unique_ptr<core::detail::FewerThreads> MemoryLimit::make_room_for(const Alg
   // The estimate may be three times too high, where a graph has few arcs for each vertex.
   core::detail::require_room(*loaded.graph.comm, alone.on_disk / 3, alone.on_disk, choice.algorithm);
   const std::uint64_t of_a_thread = further / static_cast<std::uint64_t>(std::max(1, team.size() - 1));
-  return std::make_unique<core::detail::FewerThreads>(team, of_a_thread,
+  return std::make_unique<core::detail::FewerThreads>(team, std::max(of_a_thread, room_for_pages(share)),
                                                       alone.most - std::min(alone.most, of_a_thread));
 }
 

@@ -2,6 +2,7 @@
 
 #include <atomic>
 
+#include "core/threads/interruption.hpp"
 #include "pregel/detail/engine/pull.hpp"
 #include "pregel/detail/graph/thresholds.hpp"
 
@@ -115,6 +116,7 @@ void compute_by_segments(UntypedRun& run) {
   std::atomic<std::size_t> next{0};
   core.team.run([&](int thread) {
     for (std::size_t i = next++; i < count; i = next++) {
+      core::interruption_point();
       const std::size_t segment = core.stage != nullptr ? segments.segment_of((*core.stage)[i].begin) : first + i;
       run.pull_segment(*core.worker_cores[static_cast<std::size_t>(thread)], segment);
     }
@@ -139,6 +141,7 @@ void compute_by_push(UntypedRun& run, std::uint64_t sent) {
   };
   // The queues of a round are filled while those of the round before are read.
   for (std::size_t round = 0; round <= rounds; ++round) {
+    core::interruption_point();
     const auto on_thread = [&](int number) {
       const auto thread = static_cast<std::size_t>(number);
       if (thread >= threads) return;

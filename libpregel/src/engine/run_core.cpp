@@ -4,6 +4,8 @@
 #include <limits>
 #include <string>
 
+#include "core/detail/threads/memory_budget.hpp"
+#include "core/threads/interruption.hpp"
 #include "pregel/detail/graph/thresholds.hpp"
 #include "pregel/error.hpp"
 
@@ -70,11 +72,24 @@ void RunCore::begin_workers(bool sparse) {
   for (WorkerCore* const worker : worker_cores) worker->begin(superstep, sparse);
 }
 
+/// Of what a thread computes between two looks at the memory: arcs on disk take some as they are read.
+static std::uint32_t end_of_piece(const Rows<Slot>& arcs, std::uint32_t begin, std::uint32_t end) {
+  constexpr std::uint32_t kMostVertices = 8192, kLeastVertices = 64, kMostArcs = 1 << 17;
+  std::uint32_t count = std::min(kMostVertices, end - begin);
+  if (!core::detail::is_short_of_memory()) return begin + count;
+  while (count > kLeastVertices && arcs.start(begin + count) - arcs.start(begin) > kMostArcs) count /= 2;
+  return begin + count;
+}
+
 void RunCore::for_ranges(RangeBody body) {
   begin_workers(false);
   const auto on_thread = [&](int thread, std::uint32_t begin, std::uint32_t end) {
     WorkerCore& worker = *worker_cores[static_cast<std::size_t>(thread)];
-    skipped.for_others({begin, end}, [&](std::uint32_t first, std::uint32_t last) { body(worker, first, last); });
+    for (std::uint32_t next = begin; begin < end; begin = next) {
+      core::interruption_point();
+      next = end_of_piece(graph.in_arcs, begin, end);
+      skipped.for_others({begin, next}, [&](std::uint32_t first, std::uint32_t last) { body(worker, first, last); });
+    }
     let_messages_travel(worker);
   };
   if (stage != nullptr)
