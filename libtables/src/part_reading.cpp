@@ -20,34 +20,33 @@ class Parts::Reading {
         limits_(limits),
         take_(readers),
         threads_(static_cast<std::size_t>(team.size())),
+        least_threads_(core::all_reduce_value<std::uint64_t>(parts.comm(), threads_, core::Reduce::min)),
         readers_(parts.readers_.size()),
         faults_(threads_) {
     for (std::size_t p = 0; p < parts.all().size(); ++p)
       if (parts.all()[p].form == Form::compressed) streams_.push_back(p);
     const bool deals =
-        readers.after_round ? parts.all().size() == 1 : streams_.size() < readers_ * threads_ && !limits.in_order;
+        readers.after_round ? parts.all().size() == 1 : streams_.size() < readers_ * least_threads_ && !limits.in_order;
     if (!deals) streams_.clear();
     list_units();
   }
 
   void run() {
-    const std::uint64_t total = units_.empty() ? 0 : units_.back().end, shares = readers_ * threads_;
+    const std::uint64_t total = units_.empty() ? 0 : units_.back().end, shares = readers_ * least_threads_;
     const std::uint64_t rounds = take_.after_round ? (total + shares * share_bytes_ - 1) / (shares * share_bytes_) : 1;
-    const auto cut = [&, count = rounds * shares](std::uint64_t i) {
-      return total / count * i + std::min(total % count, i);
+    const auto of_reader = [&](std::uint64_t round, std::size_t reader) {
+      return share_in({0, total}, round * readers_ + reader, rounds * readers_);
     };
     std::uint64_t dealt = 0;
     for (const std::size_t part : streams_) dealt += kUsualRatio * parts_.all()[part].bytes;
     core::detail::expect_work((total + dealt) / readers_);
     if (take_.any_order && !take_.after_round && !limits_.in_order && !parts_.columns().empty()) {
-      const std::size_t first_share = parts_.reader_.value_or(0) * threads_;
-      share_groups({cut(first_share), cut(first_share + threads_)});
+      share_groups(of_reader(0, parts_.reader_.value_or(0)));
       return parts_.refuse_first(first_fault());
     }
     for (std::uint64_t round = 0; round < rounds; ++round) {
       on_threads([&](int thread, std::size_t reader) {
-        const std::uint64_t share = round * shares + reader * threads_ + static_cast<std::size_t>(thread);
-        read_share(thread, {cut(share), cut(share + 1)});
+        read_share(thread, share_in(of_reader(round, reader), static_cast<std::size_t>(thread), threads_));
       });
       if (!end_round()) return;
     }
@@ -69,6 +68,13 @@ class Parts::Reading {
     [[nodiscard]] std::uint64_t first_byte() const noexcept { return is_cut ? begin : last_byte(); }
     [[nodiscard]] std::uint64_t last_byte() const noexcept { return is_cut ? end - 1 : begin + (end - begin) / 2; }
   };
+
+  /// One of `count` consecutive shares.
+  [[nodiscard]] static ByteRange share_in(ByteRange all, std::uint64_t share, std::uint64_t count) noexcept {
+    const std::uint64_t bytes = all.end - all.begin;
+    const auto cut = [&](std::uint64_t i) { return all.begin + bytes / count * i + std::min(bytes % count, i); };
+    return {cut(share), cut(share + 1)};
+  }
 
   void list_units() {
     const auto add = [&](std::size_t part, std::size_t group, std::uint64_t bytes, bool is_cut) {
@@ -226,7 +232,8 @@ class Parts::Reading {
   core::ThreadTeam& team_;
   const TextLimits& limits_;
   const PieceReaders& take_;
-  std::size_t threads_, readers_;
+  std::size_t threads_, least_threads_; // ranks that are short of memory have fewer
+  std::size_t readers_;
   std::vector<std::optional<Fault>> faults_; // by thread
   std::vector<Unit> units_;
   std::uint64_t share_bytes_ = 4 * limits_.block_bytes; // in a round
