@@ -135,6 +135,22 @@ Truth holds_with_null(Relation relation, bool both_are_null) {
   return relation.compares_nulls ? truth_of(both_are_null) : Truth::unknown;
 }
 
+std::size_t key_of(std::string_view text) noexcept {
+  return std::hash<std::string_view>()(text);
+}
+
+std::size_t key_of(double number) noexcept {
+  return std::hash<double>()(number);
+}
+
+std::size_t key_of_float(double number) noexcept {
+  return std::hash<float>()(static_cast<float>(number));
+}
+
+std::size_t key_of(Ticks ticks) noexcept {
+  return static_cast<std::size_t>(ticks);
+}
+
 /// The bytes of the first character.
 std::size_t first_character(std::string_view text) noexcept {
   std::size_t bytes = 1;
@@ -191,6 +207,33 @@ Truth Comparison::holds(const Batch& batch, std::size_t row, std::uint64_t& noti
       fmt::format("{} cannot be compared with {} in {}; to compare text, write COLUMN::text",
                   in_quotes(text_of(cell, scratch)),
                   other != nullptr ? in_quotes(text_of(*other, other_scratch)) : text, core::option_name("where")));
+}
+
+bool Comparison::reads_like(const Comparison& other) const noexcept {
+  return left == other.left && as == other.as && of_left == other.of_left && falls_back == other.falls_back &&
+         by_clock == other.by_clock;
+}
+
+std::vector<std::size_t> Comparison::keys_of_value() const {
+  std::vector<std::size_t> keys;
+  if (as == As::text || falls_back) keys.push_back(key_of(text));
+  if (as == As::number || as == As::clock) keys.push_back(key_of(number.real));
+  if (as == As::number) keys.push_back(key_of_float(number.real));
+  if (as == As::time) keys.push_back(key_of(ticks));
+  if (as == As::truth) keys.push_back(truth ? 1 : 0);
+  return keys;
+}
+
+void Comparison::for_each_key(const Cell& cell, core::FunctionRef<void(std::size_t)> visit) const {
+  if (std::string scratch; as == As::text || falls_back) visit(key_of(text_of(cell, scratch)));
+  if (const auto found = as == As::number ? exact_number_in(cell, of_left) : std::nullopt)
+    visit(cell.kind == Cell::Kind::single ? key_of_float(found->real) : key_of(found->real));
+  if (const auto moment = as == As::time ? moment_in(cell, of_left.dates) : std::nullopt) {
+    visit(key_of(moment->ticks));
+    visit(key_of(moment->ticks + moment->ahead.value_or(0)));
+  }
+  if (const auto clock = as == As::clock ? clock_in(cell) : std::nullopt) visit(key_of(*clock));
+  if (const auto flag = as == As::truth ? flag_in(cell) : std::nullopt) visit(*flag ? 1 : 0);
 }
 
 std::optional<double> clock_in(const Cell& cell) {

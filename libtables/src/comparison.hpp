@@ -6,7 +6,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "core/detail/function_ref.hpp"
 #include "tables/condition.hpp"
 #include "tables/local_dates.hpp"
 #include "tables/table.hpp"
@@ -27,6 +29,8 @@ struct Spelling {
   DateOrder dates = DateOrder::unknown;
   bool has_decimal_commas = false;
   bool is_exact = false; ///< they are decimals, of which all digits count
+
+  bool operator==(const Spelling&) const = default;
 };
 
 struct Comparison {
@@ -55,6 +59,18 @@ struct Comparison {
   /// Adds 1 to `noticed` if another reading of the comparison makes a difference for this row. Throws a Fault for a cell
   /// that cannot be compared.
   [[nodiscard]] Truth holds(const Batch& batch, std::size_t row, std::uint64_t& noticed) const;
+
+  // To look up a cell among many values. Of comparisons that read their cells alike, those that share no key with a cell
+  // all have the same outcome for it, and notice nothing.
+
+  /// Whether it asks if the cell equals a value, or if it differs.
+  [[nodiscard]] bool tests_value() const noexcept {
+    return !right && !relation.is_ordering() && !relation.compares_nulls;
+  }
+  [[nodiscard]] bool reads_like(const Comparison& other) const noexcept;
+  [[nodiscard]] std::vector<std::size_t> keys_of_value() const;
+  /// Of a cell that is not null.
+  void for_each_key(const Cell& cell, core::FunctionRef<void(std::size_t)> visit) const;
 };
 
 /// The seconds since midnight of a text such as 8:15 or 25:10:00.5, as timetables have them.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -74,11 +75,14 @@ class Filter::Binder {
         table_(table),
         scan_(scan),
         columns_(columns),
-        where_(core::option_name("where")) {}
+        where_(core::option_name("where")) {
+    for (std::size_t cell = 0; cell < columns.size(); ++cell) cells_.emplace(columns[cell], cell);
+  }
 
   Node bind(const Condition& condition) {
     Node node{.kind = condition.kind, .comparison = filter_.comparisons_.size()};
     for (const Condition& term : condition.terms) node.terms.push_back(bind(term));
+    filter_.make_sets(node);
     if (!condition.terms.empty()) return node;
     comparison_ = {.relation = condition.relation, .text = condition.right.text};
     reading_ = {.choice = {.subject = "filter", .value = "", .basis = Basis::only_sensible}};
@@ -134,10 +138,23 @@ class Filter::Binder {
   }
 
   std::size_t cell_of(std::size_t position) {
-    const auto found = std::ranges::find(columns_, position);
-    if (found != columns_.end()) return static_cast<std::size_t>(found - columns_.begin());
-    columns_.push_back(position);
-    return columns_.size() - 1;
+    const auto [found, is_new] = cells_.emplace(position, columns_.size());
+    if (is_new) columns_.push_back(position);
+    return found->second;
+  }
+
+  struct FirstValues {
+    std::set<std::string> values;
+    bool are_clocks;
+  };
+  /// Collective.
+  const FirstValues& first_values(const Subject& subject) {
+    if (const auto known = first_values_.find(subject.position); known != first_values_.end()) return known->second;
+    const std::vector<std::string> values = table_.first_values(subject.position);
+    const auto fits_clocks = [](const std::string& text) {
+      return text.empty() || is_word_for_null(Cell::of_text(text)) || clock_in(Cell::of_text(text));
+    };
+    return first_values_[subject.position] = {{values.begin(), values.end()}, std::ranges::all_of(values, fits_clocks)};
   }
 
   /// A number in quotes is a column only beside another name in such quotes, as in "1" != "2".
@@ -197,7 +214,7 @@ class Filter::Binder {
         R"(in {2}, {0} is both a column and a value of {1}; write {0} for the value, or "{3}" {4} "{5}" for the columns)",
         in_quotes(right.text), in_quotes(subject.column.name), where_, subject.column.name,
         sign_of(comparison_.relation), right.text);
-    if (std::ranges::contains(table_.first_values(subject.position), right.text)) table_.refuse(reading_.if_noticed);
+    if (first_values(subject).values.contains(right.text)) table_.refuse(reading_.if_noticed);
   }
 
   void bind_columns(const Subject& left, const Subject& right) {
@@ -269,12 +286,8 @@ class Filter::Binder {
   }
 
   /// Of a text, by its first rows. Collective.
-  [[nodiscard]] bool holds_clocks(const Subject& subject) const {
-    const auto fits = [](const std::string& text) {
-      return text.empty() || is_word_for_null(Cell::of_text(text)) || clock_in(Cell::of_text(text));
-    };
-    return subject.is_inferred && subject.content == Content::text &&
-           std::ranges::all_of(table_.first_values(subject.position), fits);
+  [[nodiscard]] bool holds_clocks(const Subject& subject) {
+    return subject.is_inferred && subject.content == Content::text && first_values(subject).are_clocks;
   }
 
   /// For a column of strings or of a text.
@@ -305,7 +318,7 @@ class Filter::Binder {
           where_, in_quotes(subject.column.name), plural_of(as_for(subject.content)), in_quotes(value.text)));
     // A sample may lack a value that later rows have.
     if (value.quotes == Quotes::single || scan_.sample_rows != 0 || is_local_date(value.text) ||
-        std::ranges::contains(table_.first_values(subject.position), comparison_.text))
+        first_values(subject).values.contains(comparison_.text))
       return;
     comparison_.notices_text = true;
     reading_.unless_noticed =
@@ -338,8 +351,10 @@ class Filter::Binder {
   const Scan& scan_;
   std::vector<std::size_t>& columns_;
   std::string where_;
-  std::map<std::size_t, Subject> subjects_; // by position
-  Comparison comparison_;                   // that is being bound, as the next
+  std::map<std::size_t, Subject> subjects_; // by position, as the next two
+  std::map<std::size_t, std::size_t> cells_;
+  std::map<std::size_t, FirstValues> first_values_;
+  Comparison comparison_; // that is being bound, as the next
   Reading reading_;
 };
 
@@ -349,14 +364,55 @@ Filter::Filter(const core::Communicator& comm, const Table& table, const Scan& s
   root_ = Binder(comm, *this, table, scan, columns).bind(condition);
 }
 
+void Filter::make_sets(Node& node) const {
+  constexpr std::size_t kFewTerms = 4;
+  if (node.terms.size() <= kFewTerms) return;
+  std::map<std::size_t, std::vector<std::size_t>> sets_of_cell;
+  std::set<std::pair<std::size_t, std::string_view>> listed; // a set, and a value
+  for (std::size_t i = 0; i < node.terms.size(); ++i) {
+    const Node& term = node.terms[i];
+    const Comparison& test = comparisons_[term.comparison];
+    if (term.kind != Condition::Kind::comparison || term.is_unknown || !test.tests_value() ||
+        test.relation.if_equal != (node.kind == Condition::Kind::any)) { // else an equal value decides
+      node.other_terms.push_back(i);
+      continue;
+    }
+    std::vector<std::size_t>& sets = sets_of_cell[test.left];
+    const auto set = std::ranges::find_if(
+        sets, [&](std::size_t s) { return test.reads_like(comparisons_[node.sets[s].comparison]); });
+    if (set == sets.end()) {
+      sets.push_back(node.sets.size());
+      node.sets.push_back({term.comparison});
+      node.other_terms.push_back(i);
+    } else if (listed.emplace(*set, test.text).second) {
+      for (const std::size_t key : test.keys_of_value()) node.sets[*set].terms.emplace(key, i);
+    }
+  }
+  std::erase_if(node.sets, [](const ValueSet& set) { return set.terms.empty(); });
+}
+
+std::vector<std::size_t> Filter::terms_for(const Node& node, const Batch& batch, std::size_t row) const {
+  std::vector<std::size_t> terms = node.other_terms;
+  for (const ValueSet& set : node.sets) {
+    const Comparison& first = comparisons_[set.comparison];
+    if (batch.at(row, first.left).is_null()) continue;
+    first.for_each_key(batch.at(row, first.left), [&](std::size_t key) {
+      for (auto [found, end] = set.terms.equal_range(key); found != end; ++found) terms.push_back(found->second);
+    });
+  }
+  std::ranges::sort(terms);
+  return terms;
+}
+
 Truth Filter::evaluate(const Node& node, const Batch& batch, std::size_t row, std::span<std::uint64_t> noticed) const {
   if (node.kind == Condition::Kind::comparison)
     return node.is_unknown ? Truth::unknown : comparisons_[node.comparison].holds(batch, row, noticed[node.comparison]);
   if (node.kind == Condition::Kind::all || node.kind == Condition::Kind::any) {
     const Truth decisive = node.kind == Condition::Kind::all ? Truth::no : Truth::yes;
     Truth result = node.kind == Condition::Kind::all ? Truth::yes : Truth::no;
-    for (const Node& term : node.terms) {
-      const Truth truth = evaluate(term, batch, row, noticed);
+    const std::vector<std::size_t> some = node.sets.empty() ? std::vector<std::size_t>() : terms_for(node, batch, row);
+    for (std::size_t i = 0; i < (some.empty() ? node.terms.size() : some.size()); ++i) {
+      const Truth truth = evaluate(node.terms[some.empty() ? i : some[i]], batch, row, noticed);
       if (truth == decisive) return truth;
       if (truth == Truth::unknown) result = truth;
     }

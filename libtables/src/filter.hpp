@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <span>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "comparison.hpp"
@@ -36,11 +37,18 @@ class Filter {
  private:
   class Binder;
 
+  /// Terms of a node that compare a column with values, and read it alike: a list after `in`.
+  struct ValueSet {
+    std::size_t comparison;                                    ///< of the first
+    std::unordered_multimap<std::size_t, std::size_t> terms{}; ///< the others, by the keys of their values
+  };
   struct Node {
     Condition::Kind kind = Condition::Kind::all;
     std::vector<Node> terms{};
     std::size_t comparison = 0;
     bool is_unknown = false; ///< a comparison with the value null
+    std::vector<ValueSet> sets{};
+    std::vector<std::size_t> other_terms{}; ///< if there are sets; with the first of each
   };
   /// How a comparison was understood, and the refusals if another reading matters.
   struct Reading {
@@ -50,6 +58,11 @@ class Filter {
 
   [[nodiscard]] Truth evaluate(const Node& node, const Batch& batch, std::size_t row,
                                std::span<std::uint64_t> noticed) const;
+
+  /// For `all` and `any` of many terms.
+  void make_sets(Node& node) const;
+  /// Those that can decide the row or be noticed, ascending, for a node with sets.
+  [[nodiscard]] std::vector<std::size_t> terms_for(const Node& node, const Batch& batch, std::size_t row) const;
 
   Node root_;
   std::vector<Comparison> comparisons_;

@@ -156,6 +156,63 @@ TEST_F(TableFuzz, random_conditions) {
   EXPECT_GT(loaded, round / 100) << "too few conditions are valid for the fuzzer to reach the rows";
 }
 
+TEST_F(TableFuzz, long_lists_mean_what_their_comparisons_mean) {
+  const testing_support::FuzzBudget budget(world_, 400);
+  const std::vector<std::vector<std::string>> kinds{
+      {"1", "1.0", "-0", "0", "007", "7", "1e2", "100", "9007199254740993", "9007199254740992", "0.5", "NA"},
+      {"2024-02-01", "2024-02-01T00:00Z", "2024-02-01T01:00+01:00", "2024-02-01T01:00", "31.01.2024", "2024-01-31"},
+      {"ann", "bob", "Ann", "t", "7", "null"},
+      {"true", "FALSE", "1", "0", "True"},
+      {"8:15", "08:15:00", "25:10", "9:00"}};
+  std::uint64_t loaded = 0, round = 0;
+  for (; budget.allows(round); ++round) {
+    core::CounterRandom random(81, round);
+    const std::size_t usual = random.below(kinds.size());
+    const auto word = [&] {
+      const std::vector<std::string>& kind = kinds[random.below(16) == 0 ? random.below(kinds.size()) : usual];
+      return kind[random.below(kind.size())];
+    };
+    std::string text = "id,t,x\n", list, unequal, pairs;
+    for (int row = 0; row < 8; ++row) text += "a," + std::to_string(row) + ',' + (row == 5 ? "" : word()) + '\n';
+    const std::string quote = random.below(2) == 0 ? "'" : "";
+    const std::size_t values = 5 + random.below(4);
+    for (std::size_t i = 0; i < values; ++i) {
+      const std::string value = quote + word() + quote;
+      list += (i == 0 ? "" : ",") + value;
+      unequal += (i == 0 ? "x != " : " and x != ") + value;
+      pairs += (i == 0 ? "(x in (" : " or (x in (") + value + ")"; // too few terms for a set
+    }
+    pairs.append(values, ')');
+    const tables::Source source{.name = directory_.write("t.csv", text)};
+    const auto told = [&](const std::string& where) { return rows_told(alone_, source, where, 1, false); };
+    ASSERT_EQ(told("x in (" + list + ")"), told(pairs)) << text << list;
+    const std::string outside = told("not " + pairs);
+    ASSERT_EQ(told("x not in (" + list + ")"), outside) << text << list;
+    if (!outside.starts_with("rows ")) continue;
+    ++loaded;
+    if (!list.contains("null")) {
+      ASSERT_EQ(told(unequal), outside) << text << list;
+    }
+  }
+  EXPECT_GT(loaded, round / 4) << "too few lists are valid for the fuzzer to reach the rows";
+}
+
+// A rank that is short of memory reads with fewer threads than the others.
+TEST_F(TableFuzz, ranks_may_have_different_numbers_of_threads) {
+  std::string text = "id,t\n";
+  for (int row = 0; row < 24; ++row) {
+    text += "a," + std::to_string(row) + '\n';
+    const std::string packed = directory_.write("1.csv.gz", testing_support::gzip(text)) + ',' +
+                               directory_.write("2.csv.gz", testing_support::gzip(text)) + ',' +
+                               directory_.write("3.csv.gz", testing_support::gzip(text));
+    for (const std::string& name : {directory_.write("t.csv", text), packed}) {
+      const tables::Source source{.name = name, .limits = {.block_bytes = 4}};
+      EXPECT_EQ(rows_told(world_, source, "", world_.rank() == 0 ? 1 : 5, row % 2 == 0),
+                rows_told(alone_, source, "", 1, false));
+    }
+  }
+}
+
 TEST(TableConditions, have_a_nesting_limit) {
   const auto nested = [](int depth) {
     return std::string(static_cast<std::size_t>(depth), '(') + "a" + std::string(static_cast<std::size_t>(depth), ')');

@@ -30,9 +30,9 @@ std::vector<std::string> columns_in_condition(const std::string& condition, cons
 
 RowPositions rows_meeting(const VertexTable& table, const std::string& condition) {
   const core::Communicator& comm = table.comm();
-  const auto is_meant = [&](const std::string& column) {
-    return !core::agree(comm, [&] { return columns_in_condition(condition, {column}); }).empty();
-  };
+  std::set<std::string> words;
+  core::agree(comm, [&] { add_words_of(tables::parse_condition(condition), words); });
+  const auto is_meant = [&](const std::string& column) { return words.contains(tables::lower_case(column)); };
   const TableRows& all = table.cells();
   std::vector<TitledColumn> columns = all.columns;
   for (const std::string name : {"target", "to", "source", "id"}) {
