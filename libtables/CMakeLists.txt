@@ -1,8 +1,9 @@
 file(GLOB superstep_tables_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/*.cpp ${CMAKE_CURRENT_SOURCE_DIR}/src/text/*.cpp)
 list(APPEND superstep_tables_sources src/columnar/local_rows.cpp)
 if(SUPERSTEP_HAS_ARROW)
-  list(APPEND superstep_tables_sources src/columnar/flat_columns.cpp src/columnar/frame_index.cpp src/columnar/page_pool.cpp
-    src/columnar/reader.cpp src/columnar/types.cpp src/columnar/vectors.cpp src/columnar/writer.cpp)
+  list(APPEND superstep_tables_sources src/columnar/flat_columns.cpp src/columnar/frame_index.cpp src/columnar/ipc_columns.cpp
+    src/columnar/ipc_file.cpp src/columnar/page_pool.cpp src/columnar/page_sizes.cpp src/columnar/reader.cpp src/columnar/types.cpp
+    src/columnar/vectors.cpp src/columnar/writer.cpp)
 else()
   list(APPEND superstep_tables_sources src/columnar/without_arrow.cpp)
 endif()

@@ -26,6 +26,8 @@ class GroupReader {
   virtual void begin(const Part& part, Place file, std::size_t group) = 0;
   /// Empty at the end of the group. Only rows `for_later` stay valid when the reader goes on or ends.
   [[nodiscard]] virtual DecodedRows next(bool for_later) = 0;
+  /// What the group takes at once, by the metadata: before any of its rows is read.
+  [[nodiscard]] virtual std::uint64_t held_bytes() = 0;
   /// The most memory that it has held.
   [[nodiscard]] virtual std::size_t peak_bytes() const = 0;
 };

@@ -131,6 +131,23 @@ void Parts::describe(bool as_text) {
   });
 }
 
+std::uint64_t Parts::reader_bytes(const ScanPlan& plan) const {
+  const std::uint64_t mine = core::agree(comm_, [&]() -> std::uint64_t {
+    const auto [first, end] = share_to_open();
+    const auto largest_group = [](const Part& part) {
+      return std::ranges::max_element(part.groups, {}, &RowGroup::bytes);
+    };
+    const auto opened = std::span(parts_).subspan(first, end - first);
+    const auto part = std::ranges::max_element(
+        opened, {}, [&](const Part& one) { return one.groups.empty() ? 0 : largest_group(one)->bytes; });
+    if (part == opened.end() || part->groups.empty()) return 0;
+    const std::unique_ptr<GroupReader> reader = make_group_reader(plan);
+    reader->begin(*part, 0, static_cast<std::size_t>(largest_group(*part) - part->groups.begin()));
+    return reader->held_bytes();
+  });
+  return core::all_reduce_value(comm_, mine, core::Reduce::max);
+}
+
 void Parts::refuse_first(const std::optional<Fault>& fault) const {
   constexpr Place kNoFault = std::numeric_limits<Place>::max();
   const Place first = core::all_reduce_value(comm_, fault ? fault->place : kNoFault, core::Reduce::min);
@@ -139,11 +156,6 @@ void Parts::refuse_first(const std::optional<Fault>& fault) const {
     if (!fault || fault->place != first) return;
     const Part& part = parts_[part_at(first)];
     const std::uint64_t offset = first - place_of(part_at(first));
-    if (part.form == Form::arrow_file && part.groups.size() > 1) {
-      throw core::InputError(fmt::format("{}: row {} of batch {}: {}", part.path,
-                                         offset % (Place{1} << kRowsOfBatchBits) + 1, (offset >> kRowsOfBatchBits) + 1,
-                                         fault->reason));
-    }
     if (part.is_columnar()) throw core::InputError(fmt::format("{}: row {}: {}", part.path, offset + 1, fault->reason));
     throw FileError(part.path, line_number(part.path, offset), fault->reason);
   });

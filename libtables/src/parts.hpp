@@ -24,14 +24,15 @@ namespace tables {
 
 enum class Form : std::uint8_t { empty, text, compressed, parquet, arrow_file, arrow_stream };
 
-/// Rows of a columnar file that are read together: a row group, a record batch, or a whole stream.
+/// Rows of a columnar file that one rank reads: a row group of Parquet, or a record batch of Arrow.
 struct RowGroup {
-  std::uint64_t index = 0;                          ///< among all groups of the file
-  std::uint64_t first_row = 0, rows = 0, bytes = 0; ///< estimates, except in Parquet
+  std::uint64_t index = 0; ///< among all row groups of the file; the offset of a record batch
+  std::uint64_t first_row = 0, rows = 0, bytes = 0;
 };
 
-/// In an Arrow IPC file, the place of a row has the number of its batch above so many bits.
-inline constexpr int kRowsOfBatchBits = 26;
+/// A place has the number of its part above so many bits.
+inline constexpr int kOffsetBits = 44;
+inline constexpr std::uint64_t kMostRowsOfAPart = std::uint64_t{1} << kOffsetBits;
 
 struct Part {
   std::string path;
@@ -43,6 +44,7 @@ struct Part {
 };
 
 class BatchBuilder;
+struct ScanPlan;
 
 /// What becomes of the pieces of the parts; see Scan.
 struct PieceReaders {
@@ -74,11 +76,12 @@ class Parts {
   }
 
   void read(core::ThreadTeam& team, const TextLimits& limits, const PieceReaders& readers) const;
+  /// See Table::reader_bytes().
+  [[nodiscard]] std::uint64_t reader_bytes(const ScanPlan& plan) const;
   /// See Table::refuse_first().
   void refuse_first(const std::optional<Fault>& fault) const;
 
  private:
-  static constexpr int kOffsetBits = 44;
   class Reading;
 
   Parts(const core::Communicator& comm, bool reads);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/detail/threads/memory_budget.hpp"
 #include "core/phases.hpp"
 
 namespace tables {
@@ -13,16 +14,18 @@ SharedGroups::SharedGroups(std::vector<Group> groups, const ScanPlan& plan, int 
 // What the first reader needs decides how many there are. Each finishes its group, so their number cannot fall.
 void SharedGroups::note_memory(std::size_t bytes_of_a_reader) {
   constexpr std::size_t kBytesOfARank = std::size_t{32} << 20, kBytesOfAThread = std::size_t{4} << 20;
-  const std::size_t fitting = (kBytesOfARank + kBytesOfAThread * open_.size()) / (bytes_of_a_reader + 1);
+  const std::size_t bytes = bytes_of_a_reader + 1, least = bytes <= kBytesOfARank ? 2 : 1;
+  const std::size_t usual = std::max((kBytesOfARank + kBytesOfAThread * open_.size()) / bytes, least);
+  const std::size_t fitting = std::min<std::size_t>(usual, 1 + core::detail::bytes_for_a_part() / 2 / bytes);
   std::size_t one = 1;
-  allowed_.compare_exchange_strong(one, std::min(std::max<std::size_t>(fitting, 2), open_.size()));
+  allowed_.compare_exchange_strong(one, std::min(fitting, open_.size()));
 }
 
 DecodedRows SharedGroups::next_of(OpenGroup& open, bool for_later) try {
   while (!open.has_ended) {
     if (open.group != nullptr) {
       if (DecodedRows rows = open.reader->next(for_later)) {
-        if (allowed_ == 1) note_memory(open.reader->peak_bytes());
+        if (!std::exchange(open.has_decoded, true)) note_memory(open.reader->peak_bytes());
         return rows;
       }
       core::detail::add_work(open.group->part->groups[open.group->number].bytes);

@@ -39,6 +39,7 @@ class SharedGroups {
     std::mutex mutex;
     std::unique_ptr<GroupReader> reader;
     const Group* group = nullptr;
+    bool has_decoded = false;
     std::atomic<bool> has_ended{false};
   };
 

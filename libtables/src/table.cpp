@@ -4,6 +4,7 @@
 #include <array>
 #include <deque>
 #include <map>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -142,7 +143,9 @@ Table::Table(const core::Communicator& comm, Source source, bool reads)
   for (const Part& part : parts_->all())
     for (const RowGroup& group : part.groups) layout_.rows += group.rows;
   add_folder_columns();
+  index_names();
   std::ranges::move(joined_columns_of(*this), std::back_inserter(layout_.columns));
+  index_names();
 }
 
 Table::Table(const core::Communicator& comm, Source source, const std::vector<Column>& columns,
@@ -151,6 +154,12 @@ Table::Table(const core::Communicator& comm, Source source, const std::vector<Co
   layout_.columns = unpacked_columns(core::broadcast_string(comm, packed_columns(columns), 0));
   layout_.has_header = layout_.is_columnar = true;
   layout_.rows = core::broadcast_value<std::uint64_t>(comm, comm.rank() == 0 ? held_->size() : 0, 0);
+  index_names();
+}
+
+void Table::index_names() {
+  for (std::size_t i = by_name_.size(); i < layout_.columns.size(); ++i)
+    by_name_.emplace(lower_case(layout_.columns[i].name), i);
 }
 
 void Table::use_decimal_commas(std::size_t column) {
@@ -183,25 +192,23 @@ void Table::refuse(const std::string& reason) const {
 }
 
 std::optional<std::size_t> Table::find(const std::string& name) const {
-  const std::vector<Column>& columns = layout_.columns;
-  auto found = std::ranges::find(columns, name, &Column::name);
-  const auto differs_in_case = [&](const Column& column) { return lower_case(column.name) == lower_case(name); };
-  if (found == columns.end() && std::ranges::count_if(columns, differs_in_case) == 1)
-    found = std::ranges::find_if(columns, differs_in_case);
-  return found == columns.end() ? std::nullopt : std::optional(static_cast<std::size_t>(found - columns.begin()));
+  const auto [first, end] = by_name_.equal_range(lower_case(name));
+  const auto found =
+      std::find_if(first, end, [&](const auto& entry) { return layout_.columns[entry.second].name == name; });
+  if (found != end) return found->second;
+  return first != end && std::next(first) == end ? std::optional(first->second) : std::nullopt;
 }
 
 std::size_t Table::position_of(const std::string& wanted) const {
   const std::vector<Column>& columns = layout_.columns;
-  const auto named = std::ranges::find(columns, wanted, &Column::name);
-  if (named != columns.end()) {
-    if (std::ranges::find(named + 1, columns.end(), wanted, &Column::name) != columns.end())
-      refuse(fmt::format("two columns have the name {}: choose by number", in_quotes(wanted)));
-    return static_cast<std::size_t>(named - columns.begin());
-  }
+  const auto [first, end] = by_name_.equal_range(lower_case(wanted));
+  const auto named = std::count_if(first, end, [&](const auto& entry) { return columns[entry.second].name == wanted; });
+  if (named > 1) refuse(fmt::format("two columns have the name {}: choose by number", in_quotes(wanted)));
+  const std::optional<std::size_t> found = find(wanted);
+  if (found && named == 1) return *found;
   const Integer number = integer_in(Cell::of_text(wanted)).value_or(0);
   if (number >= 1 && number <= static_cast<Integer>(columns.size())) return static_cast<std::size_t>(number - 1);
-  if (const std::optional<std::size_t> found = find(wanted)) return *found;
+  if (found) return *found;
   if (!layout_.has_header)
     refuse(fmt::format("there is no column {}: {} columns without names", in_quotes(wanted), columns.size()));
   refuse(fmt::format("no column has the name {}: the {} '{}'", in_quotes(wanted), text_ ? "header is" : "columns are",
@@ -244,15 +251,24 @@ std::vector<std::vector<std::string>> Table::first_values_of(const std::vector<s
   return values;
 }
 
-ScanResult Table::scan(core::ThreadTeam& team, const Scan& scan) const {
+ScanPlan Table::plan_of(const Scan& scan) const {
   ScanPlan plan{scan, layout_, source_.name, scan.columns};
   const Condition condition = core::agree(*comm_, [&] { return parse_condition(scan.where); });
   if (!layout_.columns.empty()) plan.filter = Filter(*comm_, *this, scan, condition, plan.columns); // else it is empty
   for (const std::size_t column : plan.columns) plan.labels.push_back(label_of(layout_, column));
+  const std::set<std::size_t> with_commas(layout_.decimal_commas.begin(), layout_.decimal_commas.end());
   for (std::size_t cell = source_.keys; cell < plan.columns.size(); ++cell)
-    if (std::ranges::contains(layout_.decimal_commas, plan.columns[cell])) plan.decimal_commas.push_back(cell);
+    if (with_commas.contains(plan.columns[cell])) plan.decimal_commas.push_back(cell);
   plan_joins(*this, plan);
+  return plan;
+}
 
+std::uint64_t Table::reader_bytes(const Scan& scan) const {
+  return parts_ && layout_.is_columnar ? parts_->reader_bytes(plan_of(scan)) : 0;
+}
+
+ScanResult Table::scan(core::ThreadTeam& team, const Scan& scan) const {
+  const ScanPlan plan = plan_of(scan);
   std::deque<BatchBuilder> rows;
   std::deque<RecordParser> parsers;
   for (int thread = 0; thread < team.size(); ++thread) {

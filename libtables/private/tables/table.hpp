@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -177,6 +178,7 @@ class HeldRows {
 };
 
 class Parts;
+struct ScanPlan;
 struct TextLayout;
 
 /// Functions are collective unless marked Local; errors are InputError on all ranks. `comm` must outlive the table.
@@ -208,11 +210,17 @@ class Table {
   /// The same for several columns, of the same rows.
   [[nodiscard]] std::vector<std::vector<std::string>> first_values_of(const std::vector<std::size_t>& columns) const;
   ScanResult scan(core::ThreadTeam& team, const Scan& scan) const; // NOLINT(modernize-use-nodiscard)
+  /// What the reader of the largest row group must hold at once in this scan: the pages of Parquet, or the dictionaries
+  /// of Arrow. 0 for other tables.
+  [[nodiscard]] std::uint64_t reader_bytes(const Scan& scan) const;
   /// Throws for the first of the ranks' faults, if there is one.
   void refuse_first(const std::optional<Fault>& fault) const;
 
  private:
   void add_folder_columns();
+  /// Of the columns that are not in `by_name_` yet.
+  void index_names();
+  [[nodiscard]] ScanPlan plan_of(const Scan& scan) const;
 
   const core::Communicator* comm_;
   Source source_;
@@ -220,6 +228,7 @@ class Table {
   std::shared_ptr<const Parts> parts_;     // null for rows in memory
   std::shared_ptr<const TextLayout> text_; // null for a columnar table
   Layout layout_;
+  std::multimap<std::string, std::size_t> by_name_; // positions, by the name in small letters
 };
 
 /// Has the lines of all parts of a text parsed as they are, for formats that are no tables. Rounds and errors are those

@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/detail/function_ref.hpp"
 #include "core/reading/compressed_stream.hpp"
 #include "core/reading/input_file.hpp"
 
@@ -28,9 +29,8 @@ class TextHead {
 
   /// Up to `count` first bytes of the text, after a byte order mark. Local.
   [[nodiscard]] std::string first_bytes(std::size_t count);
-  /// All of the text, after a byte order mark. FileError for data that are damaged, and for more than `most` bytes.
-  /// Local.
-  [[nodiscard]] std::string whole_text(std::uint64_t most) &&;
+  /// Hands the text after a byte order mark to `take`, piece by piece. FileError for data that are damaged. Local.
+  void read_pieces(core::FunctionRef<void(std::string_view)> take) &&;
   /// Where the next line begins in the (inflated) text. Local.
   [[nodiscard]] std::uint64_t position() const noexcept { return begin_; }
   /// The next line; nothing at the end of the text. FileError for data that are damaged, and for lines that no one

@@ -1,5 +1,5 @@
 // Parquet's columns of integers, doubles and strings, from their pages to cells without Arrow's arrays in between. For long
-// names, building these arrays takes longer than decompressing the pages.
+// names, building these arrays takes longer than decompressing the pages, and Arrow would copy a whole dictionary for each.
 #pragma once
 
 #include <cstddef>

@@ -5,12 +5,14 @@
 
 #include <sys/mman.h>
 
+#include "core/detail/threads/memory_budget.hpp"
 #include "types.hpp"
 
 namespace tables {
 namespace {
 
 constexpr std::int64_t kLeastBlockBytes = std::int64_t{64} << 10; // less comes from the heap
+constexpr std::size_t kMostKeptBytes = std::size_t{64} << 20;
 
 /// The next row group may need a little more. What is not written takes no memory.
 std::size_t with_slack(std::size_t bytes) {
@@ -39,6 +41,7 @@ std::uint8_t* PagePool::take_block(std::size_t bytes) {
       unused_.erase(std::prev(larger));
     }
   }
+  core::detail::require_memory(bytes);
   const std::size_t size = with_slack(bytes);
   void* const mapped = mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
   if (mapped == MAP_FAILED) return nullptr;
@@ -77,7 +80,11 @@ void PagePool::Free(std::uint8_t* buffer, std::int64_t size, std::int64_t alignm
   stats_.DidFreeBytes(size);
   if (size < kLeastBlockBytes) return pool()->Free(buffer, size, alignment);
   const std::scoped_lock lock(mutex_);
-  unused_.emplace(sizes_.extract(buffer).mapped(), buffer);
+  const std::size_t mapped = sizes_.extract(buffer).mapped();
+  if (mapped > kMostKeptBytes)
+    munmap(buffer, mapped);
+  else
+    unused_.emplace(mapped, buffer);
 }
 
 } // namespace tables

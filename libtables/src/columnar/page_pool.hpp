@@ -13,7 +13,7 @@ namespace tables {
 
 /// Some writers make pages of many megabytes, and Arrow allocates their buffers anew for each row group. The heap would
 /// have the kernel clear them each time, or keep them for each thread. This pool uses them again, and frees them at its
-/// end. Members are local, for any thread.
+/// end. It throws core::OverLimit for a block that the memory limit does not allow. Members are local, for any thread.
 class PagePool final : public arrow::MemoryPool {
  public:
   PagePool() = default;

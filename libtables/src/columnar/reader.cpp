@@ -1,10 +1,9 @@
 #include <algorithm>
 #include <map>
 
-#include <arrow/ipc/reader.h>
 #include <arrow/record_batch.h>
 #include <arrow/type.h>
-#include <arrow/util/byte_size.h>
+#include <arrow/util/key_value_metadata.h>
 #include <parquet/arrow/reader.h>
 #include <parquet/arrow/schema.h>
 #include <parquet/file_reader.h>
@@ -14,7 +13,9 @@
 #include "core/threads/interruption.hpp"
 #include "flat_columns.hpp"
 #include "frame_index.hpp"
+#include "ipc_file.hpp"
 #include "page_pool.hpp"
+#include "page_sizes.hpp"
 #include "retrying_file.hpp"
 #include "tables/column_names.hpp"
 #include "tables/output.hpp"
@@ -22,8 +23,6 @@
 
 namespace tables {
 namespace {
-
-constexpr std::int64_t kUnknownRows = -1; // of a stream
 
 /// Arrow reports a bad file by a status or by an exception.
 template <class Work>
@@ -52,7 +51,6 @@ std::unique_ptr<parquet::arrow::FileReader> open_parquet(const std::shared_ptr<a
   properties.set_page_checksum_verification(true);
   parquet::ArrowReaderProperties conversion(/*use_threads=*/false);
   conversion.set_pre_buffer(false);
-  conversion.set_batch_size(4096);
   conversion.set_arrow_extensions_enabled(true);
   conversion.set_coerce_int96_timestamp_unit(arrow::TimeUnit::MICRO); // nanoseconds end in the year 2262
   parquet::arrow::FileReaderBuilder builder;
@@ -60,26 +58,56 @@ std::unique_ptr<parquet::arrow::FileReader> open_parquet(const std::shared_ptr<a
   return checked(builder.memory_pool(memory)->properties(conversion)->Build());
 }
 
+/// Spark, and others that use parquet-mr, store instants in UTC as INT96, which has no place for a zone. Arrow takes them
+/// for local times.
+bool has_instants_as_int96(const parquet::FileMetaData& file) {
+  return file.created_by().starts_with("parquet-mr") ||
+         (file.key_value_metadata() && file.key_value_metadata()->Contains("org.apache.spark.version"));
+}
+
+std::shared_ptr<arrow::Field> with_instants(const parquet::arrow::SchemaField& of_file,
+                                            const parquet::SchemaDescriptor& schema) {
+  const std::shared_ptr<arrow::Field>& field = of_file.field;
+  if (field->type()->id() == arrow::Type::LIST)
+    return field->WithType(arrow::list(with_instants(of_file.children.at(0), schema)));
+  const bool is_instant = of_file.is_leaf() && field->type()->id() == arrow::Type::TIMESTAMP &&
+                          schema.Column(of_file.column_index)->physical_type() == parquet::Type::INT96;
+  return is_instant ? field->WithType(arrow::timestamp(arrow::TimeUnit::MICRO, "UTC")) : field;
+}
+
 std::shared_ptr<arrow::Schema> schema_of(parquet::arrow::FileReader& reader) {
   std::shared_ptr<arrow::Schema> schema;
   check(reader.GetSchema(&schema));
-  return schema;
+  const std::shared_ptr<parquet::FileMetaData> file = reader.parquet_reader()->metadata();
+  if (!has_instants_as_int96(*file)) return schema;
+  arrow::FieldVector fields;
+  for (const parquet::arrow::SchemaField& field : reader.manifest().schema_fields)
+    fields.push_back(with_instants(field, *file->schema()));
+  return arrow::schema(fields, schema->metadata());
 }
 
-arrow::ipc::IpcReadOptions ipc_options(std::vector<int> fields = {}) {
-  arrow::ipc::IpcReadOptions options;
-  options.memory_pool = pool();
-  options.use_threads = false;
-  options.included_fields = std::move(fields);
-  return options;
-}
+/// Finds the fields of a schema by their names, if need be in other capitals.
+class FieldsByName {
+ public:
+  explicit FieldsByName(const arrow::Schema& schema) : schema_(schema) {}
 
-/// The field of this name, if need be in other capitals; -1 if there is none.
-int field_named(const arrow::Schema& schema, const std::string& name) {
-  if (const int exact = schema.GetFieldIndex(name); exact >= 0) return exact;
-  for (int field = 0; field < schema.num_fields(); ++field)
-    if (lower_case(schema.field(field)->name()) == lower_case(name)) return field;
-  return -1;
+  /// -1 if there is none.
+  [[nodiscard]] int operator()(const std::string& name) {
+    if (const int exact = schema_.GetFieldIndex(name); exact >= 0) return exact;
+    if (in_small_letters_.empty())
+      for (int field = 0; field < schema_.num_fields(); ++field)
+        in_small_letters_.emplace(lower_case(schema_.field(field)->name()), field);
+    const auto found = in_small_letters_.find(lower_case(name));
+    return found == in_small_letters_.end() ? -1 : found->second;
+  }
+
+ private:
+  const arrow::Schema& schema_;
+  std::map<std::string, int> in_small_letters_;
+};
+
+std::int64_t rows_of(const Part& part) {
+  return part.groups.empty() ? 0 : static_cast<std::int64_t>(part.groups.back().first_row + part.groups.back().rows);
 }
 
 /// Where the columns of a scan are in one part. Those that it lacks stay null.
@@ -88,27 +116,37 @@ struct Projection {
   std::vector<std::pair<std::size_t, std::size_t>> cells; ///< a position in the row, and one in `fields`
   std::optional<FrameIndex::Range> range;
   std::vector<std::size_t> cells_of_range; ///< positions in the row
+  /// Each of `fields` is read by FlatColumns or as an array, and has a position among those that are read alike.
+  std::vector<std::pair<bool, std::size_t>> is_flat_at;
+  arrow::DataTypeVector types; ///< of the arrays
 
-  /// `rows`: of the whole part, if they are known.
-  Projection(const arrow::Schema& schema, const ScanPlan& plan, std::int64_t rows) {
+  Projection(const arrow::Schema& schema, const ScanPlan& plan, const Part& part,
+             core::FunctionRef<bool(int)> is_flat) {
+    if (std::ranges::any_of(plan.layout.columns, &Column::is_index))
+      range = frame_index_of(schema, rows_of(part)).range;
+    FieldsByName field_named(schema);
     std::map<std::size_t, int> field_of;
     for (std::size_t cell = 0; cell < plan.columns.size(); ++cell) {
       const auto position = static_cast<int>(plan.columns[cell]);
       const Column& column = plan.layout.columns[plan.columns[cell]];
       if (column.from_folders) continue;
       const bool stays = position < schema.num_fields() && schema.field(position)->name() == column.name;
-      const int field = stays ? position : field_named(schema, column.name);
+      const int field = stays ? position : field_named(column.name);
       if (field >= 0) {
         field_of[cell] = field;
         fields.push_back(field);
         continue;
       }
-      range = frame_index_of(schema, rows).range;
       if (range && range->name == column.name) cells_of_range.push_back(cell);
     }
     if (fields.empty()) fields.push_back(0); // to count the rows
     std::ranges::sort(fields);
     fields.erase(std::unique(fields.begin(), fields.end()), fields.end());
+    for (const int field : fields) {
+      const std::shared_ptr<arrow::DataType>& type = schema.fields().at(static_cast<std::size_t>(field))->type();
+      is_flat_at.emplace_back(is_flat(field), is_flat(field) ? is_flat_at.size() - types.size() : types.size());
+      if (!is_flat(field)) types.push_back(type);
+    }
     for (const auto& [cell, field] : field_of)
       cells.emplace_back(cell, std::ranges::lower_bound(fields, field) - fields.begin());
   }
@@ -121,21 +159,24 @@ void add_leaves(const parquet::arrow::SchemaField& field, std::vector<int>& leav
 
 /// Some rows with the fields of a projection alone.
 struct ProjectedBatch {
-  std::shared_ptr<PagePool> memory; ///< of the batch
-  std::shared_ptr<arrow::RecordBatch> batch;
-  FlatRows flat; ///< without a batch
+  std::shared_ptr<PagePool> memory; ///< of the arrays
+  arrow::ArrayVector arrays;
+  FlatRows flat;
   std::shared_ptr<const Projection> projection;
   const Part* part;
   Place first;
   std::int64_t rows_before; ///< in its part
 
-  [[nodiscard]] std::int64_t size() const { return batch ? batch->num_rows() : static_cast<std::int64_t>(flat.rows); }
+  [[nodiscard]] std::int64_t size() const {
+    return arrays.empty() ? static_cast<std::int64_t>(flat.rows) : arrays.front()->length();
+  }
 
   /// As to_cells().
   void copy_field(std::size_t field, std::int64_t from, std::size_t count, Cell* cells, std::size_t width,
                   BatchBuilder& rows) const {
-    if (batch) return to_cells(*batch->column(static_cast<int>(field)), from, count, cells, width, rows);
-    const Cell* const column = flat.cells.data() + field * flat.rows + from;
+    const auto [is_flat, position] = projection->is_flat_at[field];
+    if (!is_flat) return to_cells(*arrays[position], from, count, cells, width, rows);
+    const Cell* const column = flat.cells.data() + position * flat.rows + from;
     for (std::size_t i = 0; i < count; ++i) cells[i * width] = column[i];
   }
 
@@ -167,126 +208,138 @@ class ArrowGroupReader final : public GroupReader {
   void begin(const Part& part, Place file, std::size_t group) override {
     flat_.reset();
     batches_.reset();
-    whole_.reset();
+    waiting_.clear();
     if (&part != part_) {
       parquet_.reset();
       ipc_.reset();
       part_ = &part;
       input_ = std::make_shared<RetryingFile>(part.path);
     }
-    naming_the_file(part, *input_, [&] {
-      if (part.form == Form::arrow_stream) return begin_stream(file);
-      if (part.form == Form::arrow_file) return begin_ipc_batch(file, group);
-      begin_row_group(file, part.groups[group]);
-    });
+    group_ = &part.groups[group];
+    naming_the_file(part, *input_, [&] { part.form == Form::parquet ? begin_row_group() : begin_ipc_batch(); });
+    file_ = file;
+    rows_read_ = 0;
   }
 
   [[nodiscard]] DecodedRows next(bool for_later) override {
-    ProjectedBatch rows{memory_, {}, {}, projection_, part_, place_, rows_before_};
+    const std::uint64_t row = group_->first_row + rows_read_;
+    ProjectedBatch rows{memory_, {}, {}, projection_, part_, file_ + row, static_cast<std::int64_t>(row)};
     naming_the_file(*part_, *input_, [&] {
-      if (flat_)
-        rows.flat = flat_->next(for_later ? kRowsToHandOver : kRowsInTheCache);
+      if (rows_read_ >= group_->rows) return;
+      if (ipc_)
+        rows.arrays = ipc_->take(static_cast<std::int64_t>(std::min(rows_at_a_time_, group_->rows - rows_read_)));
       else
-        rows.batch = next_batch();
+        take_of_parquet(for_later || !flat_ ? kRowsToHandOver : kRowsInTheCache, rows);
     });
-    if (!rows.batch && rows.flat.rows == 0) return {};
+    if (rows.size() == 0) return {};
     if (for_later) rows.flat.copy_texts();
-    place_ += static_cast<Place>(rows.size());
-    rows_before_ += rows.size();
+    rows_read_ += static_cast<std::uint64_t>(rows.size());
     return [rows = std::move(rows), input = input_](BatchBuilder& builder) {
       naming_the_file(*rows.part, *input, [&] { rows(builder); });
     };
   }
 
-  [[nodiscard]] std::size_t peak_bytes() const override {
-    return std::max(static_cast<std::size_t>(memory_->max_memory()), largest_batch_bytes_);
+  [[nodiscard]] std::uint64_t held_bytes() override {
+    constexpr std::int64_t kBytesToDecompressAColumn = 8 << 20;
+    return static_cast<std::uint64_t>(naming_the_file(*part_, *input_, [&] {
+      if (ipc_)
+        return ipc_->held_bytes() +
+               std::min(ipc_->bytes(), kBytesToDecompressAColumn * std::ssize(projection_->fields));
+      const auto group = parquet_->parquet_reader()->metadata()->RowGroup(static_cast<int>(group_->index));
+      std::int64_t sum = 0;
+      for (const int leaf : leaves_) sum += bytes_to_read(*group->ColumnChunk(leaf), *input_);
+      return sum;
+    }));
   }
+
+  [[nodiscard]] std::size_t peak_bytes() const override { return static_cast<std::size_t>(memory_->max_memory()); }
 
  private:
-  static constexpr std::int64_t kRowsOfASlice = 16384;
-  static constexpr std::size_t kRowsInTheCache = 1024, kRowsToHandOver = 4096;
+  static constexpr std::uint64_t kRowsInTheCache = 1024, kRowsToHandOver = 4096, kRowsOfASlice = 16384;
 
-  void begin_stream(Place file) {
-    const auto reader = checked(arrow::ipc::RecordBatchStreamReader::Open(input_, ipc_options()));
-    projection_ = std::make_shared<const Projection>(*reader->schema(), plan_, kUnknownRows);
-    batches_ = reader;
-    place_ = file;
-    rows_before_ = 0;
+  /// Fewer than `most` where rows are long. The fields of the group have so many `bytes`.
+  void choose_rows_at_a_time(std::uint64_t most, double bytes) {
+    constexpr double kBytesAtATime = 4 << 20, kLeastRows = 16;
+    const double row =
+        bytes / static_cast<double>(group_->rows) + static_cast<double>(sizeof(Cell) * projection_->fields.size());
+    rows_at_a_time_ =
+        static_cast<std::uint64_t>(std::clamp(kBytesAtATime / row, kLeastRows, static_cast<double>(most)));
   }
 
-  void begin_ipc_batch(Place file, std::size_t group) {
+  void begin_ipc_batch() {
     if (!ipc_) {
-      const auto whole = checked(arrow::ipc::RecordBatchFileReader::Open(input_, ipc_options()));
-      const bool has_index = std::ranges::any_of(plan_.layout.columns, &Column::is_index);
-      projection_ = std::make_shared<const Projection>(*whole->schema(), plan_,
-                                                       has_index ? checked(whole->CountRows()) : kUnknownRows);
-      ipc_ = checked(arrow::ipc::RecordBatchFileReader::Open(input_, ipc_options(projection_->fields)));
-      rows_before_ = 0;
-      counted_groups_ = 0;
+      ipc_.emplace(input_, part_->form, memory_.get());
+      projection_ = std::make_shared<const Projection>(*ipc_->schema(), plan_, *part_, [](int) { return false; });
     }
-    // The footer does not have the rows of a batch.
-    for (; !projection_->cells_of_range.empty() && counted_groups_ < group; ++counted_groups_)
-      rows_before_ += checked(ipc_->ReadRecordBatch(static_cast<int>(counted_groups_)))->num_rows();
-    counted_groups_ = group + 1;
-    hold(checked(ipc_->ReadRecordBatch(static_cast<int>(group))));
-    place_ = file + (Place{group} << kRowsOfBatchBits);
+    ipc_->begin(*group_, projection_->fields);
+    choose_rows_at_a_time(kRowsOfASlice, static_cast<double>(ipc_->bytes()));
   }
 
-  void begin_row_group(Place file, const RowGroup& group) {
+  [[nodiscard]] const parquet::arrow::SchemaField& field_of_parquet(int field) const {
+    return parquet_->manifest().schema_fields[static_cast<std::size_t>(field)];
+  }
+
+  void begin_row_group() {
+    const auto is_flat = [this](int field) { return FlatColumns::takes(field_of_parquet(field)); };
     if (!parquet_) {
       parquet_ = open_parquet(input_, memory_.get());
-      projection_ = std::make_shared<const Projection>(*schema_of(*parquet_), plan_,
-                                                       parquet_->parquet_reader()->metadata()->num_rows());
+      projection_ = std::make_shared<const Projection>(*schema_of(*parquet_), plan_, *part_, is_flat);
     }
-    std::vector<const parquet::arrow::SchemaField*> fields;
-    std::vector<int> leaves;
-    for (const int field : projection_->fields)
-      add_leaves(*fields.emplace_back(&parquet_->manifest().schema_fields[static_cast<std::size_t>(field)]), leaves);
-    const auto number = static_cast<int>(group.index);
-    if (std::ranges::all_of(fields, [](const auto* field) { return FlatColumns::takes(*field); }))
-      flat_.emplace(*parquet_->parquet_reader()->RowGroup(number), fields);
-    else
-      batches_ = checked(parquet_->GetRecordBatchReader({number}, leaves));
-    place_ = file + group.first_row;
-    rows_before_ = static_cast<std::int64_t>(group.first_row);
+    std::vector<const parquet::arrow::SchemaField*> flat_fields;
+    std::vector<int> other_leaves;
+    leaves_.clear();
+    for (const int field : projection_->fields) {
+      add_leaves(field_of_parquet(field), leaves_);
+      if (is_flat(field))
+        flat_fields.push_back(&field_of_parquet(field));
+      else
+        add_leaves(field_of_parquet(field), other_leaves);
+    }
+    const auto number = static_cast<int>(group_->index);
+    const std::shared_ptr<parquet::RowGroupReader> group = parquet_->parquet_reader()->RowGroup(number);
+    double bytes = 0;
+    for (const int leaf : leaves_)
+      bytes += static_cast<double>(group->metadata()->ColumnChunk(leaf)->total_uncompressed_size());
+    choose_rows_at_a_time(kRowsToHandOver, bytes);
+    parquet_->set_batch_size(static_cast<std::int64_t>(rows_at_a_time_));
+    if (!flat_fields.empty()) flat_.emplace(*group, flat_fields);
+    if (!projection_->types.empty()) batches_ = checked(parquet_->GetRecordBatchReader({number}, other_leaves));
   }
 
-  /// The offsets of an IPC file are used as they are stored, so they are checked.
-  void hold(std::shared_ptr<arrow::RecordBatch> batch) {
-    check(batch->ValidateFull());
-    largest_batch_bytes_ =
-        std::max(largest_batch_bytes_, static_cast<std::size_t>(arrow::util::TotalBufferSize(*batch)));
-    whole_ = std::move(batch);
-    next_row_ = 0;
-  }
-
-  /// A batch of an IPC file may be the whole table, and is handed out in slices.
-  [[nodiscard]] std::shared_ptr<arrow::RecordBatch> next_batch() {
-    if (part_->form == Form::parquet) return checked(batches_->Next());
-    while (!whole_ || next_row_ >= whole_->num_rows()) {
-      whole_.reset();
-      const auto batch = batches_ ? checked(batches_->Next()) : nullptr;
-      if (!batch) return nullptr;
-      hold(checked(batch->SelectColumns(projection_->fields)));
+  /// Flat columns end their rows with each page, so the arrays are cut to fit.
+  void take_of_parquet(std::uint64_t most, ProjectedBatch& rows) {
+    auto count = static_cast<std::int64_t>(std::min(most, rows_at_a_time_));
+    if (batches_ && (waiting_.empty() || waiting_.front()->length() == 0)) {
+      const std::shared_ptr<arrow::RecordBatch> batch = checked(batches_->Next());
+      if (!batch || batch->num_rows() == 0) throw std::runtime_error("a column has fewer rows than its row group");
+      waiting_ = batch->columns();
+      for (std::size_t i = 0; i < waiting_.size(); ++i) // see with_instants()
+        if (const auto& type = projection_->types.at(i); !waiting_[i]->type()->Equals(type))
+          waiting_[i] = checked(waiting_[i]->View(type));
     }
-    return whole_->Slice(std::exchange(next_row_, next_row_ + kRowsOfASlice), kRowsOfASlice);
+    if (batches_) count = std::min(count, waiting_.front()->length());
+    if (flat_) {
+      rows.flat = flat_->next(static_cast<std::size_t>(count));
+      count = static_cast<std::int64_t>(rows.flat.rows);
+    }
+    for (std::shared_ptr<arrow::Array>& array : waiting_)
+      rows.arrays.push_back(std::exchange(array, array->Slice(count))->Slice(0, count));
   }
 
   const ScanPlan& plan_;
   std::shared_ptr<PagePool> memory_ = std::make_shared<PagePool>();
   const Part* part_ = nullptr;
+  const RowGroup* group_ = nullptr;
   std::shared_ptr<RetryingFile> input_;
   std::shared_ptr<const Projection> projection_;
+  std::optional<IpcFile> ipc_;
   std::unique_ptr<parquet::arrow::FileReader> parquet_;
-  std::shared_ptr<arrow::ipc::RecordBatchFileReader> ipc_;
+  std::vector<int> leaves_; // the columns of Parquet that hold the fields
   std::optional<FlatColumns> flat_;
-  std::shared_ptr<arrow::RecordBatchReader> batches_; // of any other row group, or of a stream
-  std::shared_ptr<arrow::RecordBatch> whole_;         // of an IPC file or stream
-  std::int64_t next_row_ = 0;                         // in it
-  Place place_ = 0;                                   // of the next row
-  std::int64_t rows_before_ = 0;
-  std::size_t counted_groups_ = 0; // of an IPC file, in rows_before_
-  std::size_t largest_batch_bytes_ = 0;
+  std::shared_ptr<arrow::RecordBatchReader> batches_; // of the other fields
+  arrow::ArrayVector waiting_;                        // what is left of the last of these
+  Place file_ = 0;
+  std::uint64_t rows_read_ = 0, rows_at_a_time_ = 0; // of the group
 };
 
 } // namespace
@@ -298,47 +351,41 @@ bool has_arrow() noexcept {
 void require_arrow(const std::string& /*action*/) {}
 
 std::vector<Column> describe_columnar(Part& part) {
-  const auto add_group = [&](std::int64_t index, std::int64_t rows, std::int64_t bytes) {
-    const std::uint64_t first = part.groups.empty() ? 0 : part.groups.back().first_row + part.groups.back().rows;
-    const auto size =
-        static_cast<std::uint64_t>(std::clamp<std::int64_t>(bytes, 1, static_cast<std::int64_t>(part.bytes)));
-    if (rows > 0)
-      part.groups.push_back({static_cast<std::uint64_t>(index), first, static_cast<std::uint64_t>(rows), size});
+  const auto add_group = [&](RowGroup group) {
+    group.first_row = static_cast<std::uint64_t>(rows_of(part));
+    group.bytes = std::clamp<std::uint64_t>(group.bytes, 1, part.bytes);
+    if (group.rows > kMostRowsOfAPart - group.first_row) throw std::runtime_error("it states an absurd number of rows");
+    if (group.rows > 0) part.groups.push_back(group);
   };
-  std::int64_t all_rows = kUnknownRows;
   const auto file = std::make_shared<RetryingFile>(part.path);
   const std::shared_ptr<arrow::Schema> schema = naming_the_file(part, *file, [&] {
-    if (part.form == Form::arrow_stream) { // its rows are not known before it is read
-      constexpr std::int64_t kBytesARow = 16;
-      add_group(0, static_cast<std::int64_t>(part.bytes) / kBytesARow, static_cast<std::int64_t>(part.bytes));
-      return checked(arrow::ipc::RecordBatchStreamReader::Open(file, ipc_options()))->schema();
-    }
-    if (part.form == Form::arrow_file) { // its footer has the number of batches, but not their rows
-      const auto reader = checked(arrow::ipc::RecordBatchFileReader::Open(file, ipc_options()));
-      const std::int64_t rows = checked(reader->CountRows()), batches = reader->num_record_batches();
-      all_rows = rows;
-      for (std::int64_t i = 0; i < batches && rows > 0; ++i)
-        add_group(i, (rows + batches - 1) / batches, static_cast<std::int64_t>(part.bytes) / batches);
-      return reader->schema();
+    if (part.form != Form::parquet) {
+      const IpcFile ipc(file, part.form, pool());
+      std::ranges::for_each(ipc.batches(), add_group);
+      return ipc.schema();
     }
     const auto reader = open_parquet(file);
     const std::shared_ptr<parquet::FileMetaData> metadata = reader->parquet_reader()->metadata();
-    all_rows = metadata->num_rows();
     for (int i = 0; i < metadata->num_row_groups(); ++i) {
       const auto group = metadata->RowGroup(i);
-      std::int64_t bytes = 0;
-      for (int c = 0; c < group->num_columns(); ++c) bytes += group->ColumnChunk(c)->total_compressed_size();
-      add_group(i, group->num_rows(), bytes);
+      std::uint64_t bytes = 0;
+      for (int c = 0; c < group->num_columns(); ++c)
+        bytes += static_cast<std::uint64_t>(group->ColumnChunk(c)->total_compressed_size());
+      add_group({.index = static_cast<std::uint64_t>(i),
+                 .rows = static_cast<std::uint64_t>(group->num_rows()),
+                 .bytes = bytes});
     }
     return schema_of(*reader);
   });
   std::vector<Column> columns;
   for (const std::shared_ptr<arrow::Field>& field : schema->fields()) columns.push_back(column_of(*field));
-  const FrameIndex index = frame_index_of(*schema, all_rows);
+  const FrameIndex index = frame_index_of(*schema, rows_of(part));
   for (Column& column : columns)
     column.is_index = std::ranges::contains(index.columns, column.name) && !is_frame_index(column.name);
-  for (const std::string& name : categorical_columns_of(*schema))
-    for (Column& column : columns) column.is_dictionary = column.is_dictionary || column.name == name;
+  std::vector<std::string> categorical = categorical_columns_of(*schema);
+  std::ranges::sort(categorical);
+  for (Column& column : columns)
+    column.is_dictionary = column.is_dictionary || std::ranges::binary_search(categorical, column.name);
   if (index.range)
     columns.push_back(
         {.name = index.range->name, .type = "int64", .content = Content::integer, .is_index = true, .is_range = true});

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <numeric>
+#include <set>
 
 #include "tables/column_names.hpp"
 #include "tables/fields.hpp"
@@ -110,6 +111,12 @@ bool is_numeric(std::string_view field) {
           field.find_first_not_of("0123456789+-.,:/ \u00a0\u202f") == std::string_view::npos);
 }
 
+std::set<std::string> in_small_letters(const Record& line) {
+  std::set<std::string> fields;
+  for (const std::string& field : line) fields.insert(lower_case(field));
+  return fields;
+}
+
 bool chooses_by_name(const Source& source) {
   return !std::ranges::all_of(
       source.chosen, [](const std::string& choice) { return std::ranges::all_of(summands_of(choice), is_number); });
@@ -121,9 +128,8 @@ bool has_recurring_id(const Source& source, const Record& line, std::span<const 
 }
 
 FirstLine judge_line(const Source& source, const Record& line, std::span<const Record> rows) {
-  const auto has_column = [&](const std::string& name) {
-    return is_number(name) || std::ranges::contains(line, lower_case(name), lower_case);
-  };
+  const std::set<std::string> names = in_small_letters(line);
+  const auto has_column = [&](const std::string& name) { return is_number(name) || names.contains(lower_case(name)); };
   const auto has_columns = [&](const std::string& choice) {
     return has_column(choice) || std::ranges::all_of(summands_of(choice), has_column);
   };

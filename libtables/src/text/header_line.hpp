@@ -1,6 +1,7 @@
 // Whether a line of a text names its columns. All functions are local.
 #pragma once
 
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -23,6 +24,7 @@ enum class FirstLine {
 [[nodiscard]] FirstLine judge_line(const Source& source, const Record& line, std::span<const Record> rows);
 /// Whether an id of the `line` comes again. Joined files repeat their header, which does not count.
 [[nodiscard]] bool has_recurring_id(const Source& source, const Record& line, std::span<const Record> rows);
+[[nodiscard]] std::set<std::string> in_small_letters(const Record& line);
 /// Whether a column is chosen by a name, which only a header can have.
 [[nodiscard]] bool chooses_by_name(const Source& source);
 

@@ -293,12 +293,14 @@ class LayoutFinder {
 
   /// Below the first line, and in the next part unless that has another header.
   [[nodiscard]] std::vector<std::string_view> lines_below(const Record& first) const {
+    const std::set<std::string> of_first = in_small_letters(first);
+    const auto is_of_first = [&](const std::string& field) { return of_first.contains(lower_case(field)); };
     std::vector<std::string_view> lines;
     for (const Sample& sample : samples_) {
       const bool is_first = &sample == &samples_.front();
       const SampledLine& top = is_first ? lines_.front() : sample.records.front();
       const Record fields = split(top.text).value_or(first);
-      const bool is_like_first = std::ranges::find_first_of(fields, first, {}, lower_case, lower_case) != fields.end();
+      const bool is_like_first = std::ranges::any_of(fields, is_of_first);
       if ((is_like_first && !std::ranges::equal(fields, first, {}, lower_case, lower_case)) ||
           (fields.size() != first.size() && !layout_.is_list))
         continue;

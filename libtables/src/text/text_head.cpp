@@ -44,16 +44,17 @@ std::string TextHead::first_bytes(std::size_t count) {
   return text_.substr(begin, count);
 }
 
-std::string TextHead::whole_text(std::uint64_t most) && {
-  while (text_.size() <= most && read_more()) {
-  }
-  if (text_.size() > most)
-    throw FileError(file_.path(), 1,
-                    fmt::format("this is read into memory as a whole, and has more than {} bytes", most));
-  if (!stream_->failure().empty())
-    throw FileError(file_.path(), 1 + static_cast<std::uint64_t>(std::ranges::count(text_, '\n')), stream_->failure());
+void TextHead::read_pieces(core::FunctionRef<void(std::string_view)> take) && {
+  constexpr std::size_t kPiece = std::size_t{256} << 10;
   if (text_.starts_with(core::kByteOrderMark)) text_.erase(0, core::kByteOrderMark.size());
-  return std::move(text_);
+  std::uint64_t line = 1;
+  while (!text_.empty()) {
+    take(text_);
+    line += static_cast<std::uint64_t>(std::ranges::count(text_, '\n'));
+    text_.resize(kPiece);
+    text_.resize(stream_->read(text_.data(), kPiece));
+  }
+  if (!stream_->failure().empty()) throw FileError(file_.path(), line, stream_->failure());
 }
 
 std::string TextHead::complete_line(std::size_t& end) {

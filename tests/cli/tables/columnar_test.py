@@ -184,6 +184,60 @@ class Columnar(TableTest):
             self.command(f"softmax --data {name} --metrics {name}.json", "pstrain", ranks=2)
         self.assertEqual(*(read_json(self.work / f"{name}.json")["parameters_crc32"] for name in ("t.parquet", "t.csv")))
 
+    def test_int96_of_spark_is_in_utc(self):
+        noon = datetime.datetime.fromisoformat("2024-02-01T12:30")
+        table = pa.table({"id": [1], "seen": [noon], "visits": [[noon]]})
+        for metadata, zone in ({}, None), ({"org.apache.spark.version": "4.1.0"}, datetime.timezone.utc):
+            with pq.ParquetWriter(self.work / "v.parquet", table.schema, use_deprecated_int96_timestamps=True, store_schema=False) as writer:
+                writer.write_table(table)
+                writer.add_key_value_metadata(metadata)
+            row, = self.result("degree --graph v.parquet --columns id,id --where 'seen = 2024-02-01T12:30' "
+                               "--vertices v.parquet --vertex-columns id,seen,visits").to_pylist()
+            self.assertEqual((row["seen"], row["visits"]), (noon.replace(tzinfo=zone), [noon.replace(tzinfo=zone)]))
+
+    def test_slices_of_arrow_batches_have_the_values_of_parquet(self):
+        rows, draw = 17_001, random.Random(5)
+
+        def column(make, kind=None):
+            return pa.array([None if draw.random() < 0.1 else make(row) for row in range(rows)], kind)
+
+        words = column(lambda row: f"word {row % 1000}" * (row % 4))
+        read = {"id": pa.array(range(rows)), "flag": column(lambda row: row % 3 == 0), "small": column(lambda row: row % 99, pa.int8()),
+                "text": words, "large": words.cast(pa.large_string()), "view": words.cast(pa.string_view()), "coded": words.dictionary_encode(),
+                "uuid": column(lambda row: uuid.UUID(int=row).bytes, pa.binary(16)).cast(pa.uuid()), "price": column(decimal.Decimal),
+                "flags": column(lambda row: [True, None, False][:row % 4]), "tags": column(lambda row: ["a", None, "bc"][row % 3:], pa.large_list(pa.string())),
+                "pair": pa.array([[row, -row] for row in range(rows)], pa.list_(pa.int32(), 2))}
+        ones = pa.array([0] * rows, pa.int8())
+        skipped = {"none": pa.nulls(rows), "record": pa.StructArray.from_arrays([read["view"], read["coded"]], ["a", "b"]),
+                   "union": pa.UnionArray.from_sparse(ones, [words]), "map": column(lambda row: [(row, 1)], pa.map_(pa.int32(), pa.int8())),
+                   "runs": pa.RunEndEncodedArray.from_arrays([rows], [1])}
+        self.table("t.parquet", **{**read, "view": words})
+        job = "degree --graph e.csv --vertices {} --vertex-columns " + ",".join(read)
+        self.write("e.csv", "source,target\n0,1\n")
+        wanted, table = self.result(job.format("t.parquet")), pa.table({**skipped, **read})
+        for make, compression, most_rows in (pa.ipc.new_file, "lz4", rows), (pa.ipc.new_file, None, 999), (pa.ipc.new_stream, "zstd", rows):
+            with make(self.work / "t.arrow", table.schema, options=pa.ipc.IpcWriteOptions(compression=compression)) as writer:
+                writer.write_table(table, most_rows)
+            self.assertTrue(self.result(job.format("t.arrow") + " --threads 3").equals(wanted), compression)
+
+    def test_pages_of_columns_may_end_in_different_rows(self):
+        rows = range(9000)
+        table = pa.table({"id": rows, "flag": [row % 3 == 0 for row in rows], "note": ["x" * (row % 50) for row in rows],
+                          "single": pa.array(rows, pa.float32())})
+        pq.write_table(table, self.work / "v.parquet", data_page_size=999, write_batch_size=7, use_dictionary=False)
+        found = self.result("degree --graph v.parquet --columns id,id --vertices v.parquet --vertex-columns id,flag,note,single")
+        self.assertEqual(found.select(table.column_names).to_pydict(), table.to_pydict())
+
+    def test_dictionaries_of_a_stream_may_grow_or_be_replaced(self):
+        batches = [pa.record_batch({"source": pa.DictionaryArray.from_arrays([len(names) - 1], list(names)), "target": ["z"]})
+                   for names in ("a", "ab", "abc", "d", "de")]
+        with pa.ipc.new_stream(self.work / "s.arrows", batches[0].schema, options=pa.ipc.IpcWriteOptions(emit_dictionary_deltas=True)) as writer:
+            for batch in batches:
+                writer.write_batch(batch)
+        self.assertEqual(self.result("wcc --graph s.arrows --threads 2", ranks=2)["id"].to_pylist(), list("abcdez"))
+        self.write("cut.arrows", (self.work / "s.arrows").read_bytes()[:-20])
+        self.refused("wcc --graph cut.arrows", "cut.arrows: cannot read this Arrow file: it ends within a message")
+
     def test_damaged_files_are_refused_or_read(self):
         table = pa.table({"source": [f"v{i}" for i in range(50)], "target": ["w"] * 50})
         pq.write_table(table, self.work / "g.parquet")

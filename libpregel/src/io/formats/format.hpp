@@ -42,7 +42,7 @@ struct Format {
   GraphInput (*read)(const Reading& reading) = nullptr;
   /// Of edge lists and tables, which may come in parts and be filtered: how their text is divided.
   std::optional<tables::Dialect> dialect = {};
-  /// Vertices, edges and direction as the file's first bytes tell them; nothing where they are not what they should be.
+  /// Vertices, edges and direction as the file's first bytes or its tags tell them; nothing where they are not what they should be.
   /// Null: the size is estimated. Local.
   std::optional<GraphSize> (*size_in_header)(const std::string& path) = nullptr;
   bool lists_neighbours = false;   ///< for the estimate: a line is a vertex and its neighbours, and no single edge

@@ -16,6 +16,7 @@
 #include "core/parse_integer.hpp"
 #include "core/reading/compressed_stream.hpp"
 #include "core/reading/input_file.hpp"
+#include "edge_tables/edge_table.hpp"
 #include "format.hpp"
 #include "pregel/formats/readers.hpp"
 #include "reading.hpp"
@@ -91,7 +92,7 @@ GraphSize estimate(const ReadOptions& options, const Format& format) {
   const bool counts_vertices = options.vertex_file == vertex_file && tables::is_plain_text(vertex_file);
   if (auto known = format.size_in_header != nullptr ? format.size_in_header(path) : std::nullopt) {
     known->exact = true;
-    known->source = "the file's header";
+    if (known->source.empty()) known->source = "the file's header";
     return *known;
   }
   std::uint64_t size = std::filesystem::file_size(path, error);
@@ -131,17 +132,22 @@ GraphSize estimate(const ReadOptions& options, const Format& format) {
   return graph;
 }
 
+/// Of Parquet and Arrow. Collective.
+GraphSize size_of_columnar(const core::Communicator& comm, const ReadOptions& options) {
+  const EdgeTable edges = open_edge_table(comm, options);
+  const std::uint64_t rows = edges.table.layout().rows, held = edges.table.reader_bytes(edges.scan());
+  return {rows == 0 ? 0 : rows / 16 + 1, rows, options.weighted, false, std::nullopt, "the number of rows", held};
+}
+
 } // namespace
 
 GraphSize size_of(const core::Communicator& comm, const ReadOptions& options) {
   const Format& format = recognise_format(comm, options);
-  if (format.dialect && !format.is_text) {
-    const std::uint64_t rows = tables::Table(comm, {.name = options.graph_file}).layout().rows;
-    return {rows == 0 ? 0 : rows / 16 + 1, rows, options.weighted, false, std::nullopt, "the number of rows"};
-  }
+  if (format.dialect && !format.is_text) return size_of_columnar(comm, options);
   GraphSize size = core::agree(comm, [&] { return comm.rank() == 0 ? estimate(options, format) : GraphSize(); });
   size.vertices = core::broadcast_value(comm, size.vertices, 0);
   size.edges = core::broadcast_value(comm, size.edges, 0);
+  size.reader_bytes = core::broadcast_value(comm, size.reader_bytes, 0);
   size.exact = core::broadcast_value(comm, std::uint32_t{size.exact}, 0) != 0;
   const int direction = core::broadcast_value(comm, size.directed ? (*size.directed ? 1 : 0) : -1, 0);
   if (direction >= 0) size.directed = direction == 1;

@@ -28,8 +28,9 @@ constexpr std::array<std::string_view, 5> kUsersOfDeclaredWeights{"pagerank", "p
 WeightOrigin origin_in_head(const core::Communicator& comm, const ReadOptions& file) {
   if (file.weighted) return WeightOrigin::requested;
   if (!file.weights_if_declared) return WeightOrigin::none;
-  if (!recognise_format(comm, file).dialect)
-    return size_of(comm, file).weighted ? WeightOrigin::declared : WeightOrigin::none;
+  const Format& format = recognise_format(comm, file);
+  if (format.describes_vertices) return WeightOrigin::none; // only the whole file tells
+  if (!format.dialect) return size_of(comm, file).weighted ? WeightOrigin::declared : WeightOrigin::none;
   const EdgeColumns columns = open_edge_table(comm, file).columns;
   if (!columns.weighted) return WeightOrigin::none;
   return columns.declares_weights ? WeightOrigin::declared : WeightOrigin::lengths;

@@ -6,12 +6,13 @@
 
 #include <fmt/format.h>
 
+#include "core/detail/threads/memory_budget.hpp"
 #include "core/parse_integer.hpp"
-#include "core/threads/memory.hpp"
 #include "io/text/text_head.hpp"
 #include "pregel/error.hpp"
 #include "tables/cell.hpp"
 #include "tables/fields.hpp"
+#include "xml_census.hpp"
 
 namespace pregel {
 namespace {
@@ -25,12 +26,20 @@ bool is_reference(std::string_view name) {
          (code >= 0xe000 && code <= 0x10ffff);
 }
 
+/// If there is room for its tree too.
+std::string text_of_document(const std::string& path) {
+  const XmlCensus census = take_xml_census(path);
+  core::detail::require_memory(census.document_bytes());
+  std::string text;
+  text.reserve(census.bytes);
+  TextHead(path).read_pieces([&](std::string_view piece) { text += piece; });
+  return text;
+}
+
 } // namespace
 
 XmlDocument::XmlDocument(std::string path, std::size_t longest_value)
-    : path_(std::move(path)),
-      text_(TextHead(path_).whole_text(core::machine_bytes() / 4)),
-      longest_value_(longest_value) {
+    : path_(std::move(path)), text_(text_of_document(path_)), longest_value_(longest_value) {
   if (const std::string reason = tables::foreign_format(text_.substr(0, kSignatureBytes));
       !reason.empty() && !text_.substr(std::min(text_.size(), text_.find_first_not_of(" \t\r\n")), 1).starts_with('<'))
     throw FileError(path_, 1, reason);

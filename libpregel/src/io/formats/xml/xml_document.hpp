@@ -16,7 +16,7 @@ class XmlDocument {
   static constexpr int kMostDepth = 100;
 
   /// The file may be compressed. FileError with line and column unless it is well-formed and at most kMostDepth deep,
-  /// and no value has more than `longest_value` bytes. It must fit into a quarter of the memory.
+  /// and no value has more than `longest_value` bytes. core::OverLimit if its text and tree do not fit.
   XmlDocument(std::string path, std::size_t longest_value);
 
   [[nodiscard]] pugi::xml_node root() const { return document_.document_element(); }
