@@ -178,8 +178,9 @@ class RowCollector {
     if (std::ranges::all_of(classes, [&](const std::string& word) { return value_of(word).has_value(); }))
       std::ranges::stable_sort(classes, {}, value_of);
     if (network_ != nullptr) {
+      const std::set<std::string> known(network_->classes.begin(), network_->classes.end());
       for (const std::string& name : std::exchange(classes, network_->classes)) {
-        if (!std::ranges::contains(classes, name))
+        if (!known.contains(name))
           rows.warnings.push_back(
               fmt::format("the network has no class {}; such vertices are not scored", tables::in_quotes(name)));
       }

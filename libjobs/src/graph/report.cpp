@@ -217,9 +217,7 @@ void JoinedResults::add(std::string_view algorithm, const pregel::ResultTable& r
   for (const pregel::NamedColumn& column : result.columns) {
     const std::string wanted = fmt::format("{}_{}", algorithm, column.name);
     std::string name = wanted;
-    for (int run = 2; std::ranges::find(table_.columns, name, &pregel::NamedColumn::name) != table_.columns.end();
-         ++run)
-      name = fmt::format("{}_{}", wanted, run);
+    while (!runs_.try_emplace(name, 1).second) name = fmt::format("{}_{}", wanted, ++runs_[wanted]);
     table_.columns.push_back({name, column.values});
     if (result.labels.contains(column.name)) table_.labels[name] = result.labels.at(column.name);
     if (result.typed.contains(column.name)) table_.typed.emplace(name, result.typed.at(column.name));

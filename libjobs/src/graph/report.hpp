@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -88,6 +89,7 @@ class JoinedResults {
 
  private:
   pregel::ResultTable table_;
+  std::map<std::string, int> runs_; // for each name of a column, how often it has been wanted
 };
 
 // The metrics of a pregel job (--metrics FILE.json): the entries of its algorithms (entry_of), what is true of

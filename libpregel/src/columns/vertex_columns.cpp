@@ -1,4 +1,4 @@
-// A packed row has for each column the length of its value plus one, or 0 for a null, and then the value.
+// A packed row begins with a word for each column, which says where its value begins. The values follow.
 #include "pregel/detail/columns/vertex_columns.hpp"
 
 #include <algorithm>
@@ -7,11 +7,21 @@
 #include <numeric>
 
 #include "core/detail/threads/disk_memory.hpp"
+#include "core/error.hpp"
 #include "core/random.hpp"
 #include "exchange/string_exchange.hpp"
 
 namespace pregel {
 namespace {
+
+using ValueStart = std::uint32_t;
+constexpr ValueStart kMarkOfNull = ValueStart{1} << 31U;
+
+ValueStart start_in(std::string_view row, std::size_t column) noexcept {
+  ValueStart start = 0;
+  std::memcpy(&start, row.data() + column * sizeof start, sizeof start);
+  return start;
+}
 
 /// Near ids share a rank, so that the rows of a result are found in order.
 int rank_with_row(GlobalId id, const core::Communicator& comm) noexcept {
@@ -35,20 +45,25 @@ StringPack pack_from_disk(std::span<const std::string_view> strings) {
 
 } // namespace
 
-void VertexColumns::append_value(std::string& row, std::optional<std::string_view> value) {
-  const auto length = static_cast<std::uint32_t>(value ? value->size() + 1 : 0);
-  row.append(reinterpret_cast<const char*>(&length), sizeof length).append(value.value_or(""));
+void VertexColumns::pack(std::string& row, std::size_t count,
+                         core::FunctionRef<std::optional<std::string_view>(std::size_t)> value_at) {
+  row.assign(count * sizeof(ValueStart), '\0');
+  for (std::size_t column = 0; column < count; ++column) {
+    const std::optional<std::string_view> value = value_at(column);
+    const ValueStart start = static_cast<ValueStart>(row.size()) | (value ? 0 : kMarkOfNull);
+    std::memcpy(row.data() + column * sizeof start, &start, sizeof start);
+    row.append(value.value_or(""));
+  }
+  if (row.size() >= kMarkOfNull) throw core::InputError("the carried values of a vertex have 2 GiB or more");
 }
 
 std::optional<std::string_view> VertexColumns::Rows::value(std::size_t row, std::size_t column) const noexcept {
-  for (std::string_view rest = rows_[row]; !rest.empty(); --column) {
-    std::uint32_t length = 0;
-    std::memcpy(&length, rest.data(), sizeof length);
-    rest.remove_prefix(sizeof length);
-    if (column == 0) return length == 0 ? std::nullopt : std::optional(rest.substr(0, length - 1));
-    rest.remove_prefix(std::max(length, 1U) - 1);
-  }
-  return std::nullopt;
+  const std::string_view packed = rows_[row];
+  const std::size_t count = packed.empty() ? 0 : (start_in(packed, 0) & ~kMarkOfNull) / sizeof(ValueStart);
+  const ValueStart start = column < count ? start_in(packed, column) : kMarkOfNull;
+  if ((start & kMarkOfNull) != 0) return std::nullopt;
+  const std::size_t end = column + 1 < count ? start_in(packed, column + 1) & ~kMarkOfNull : packed.size();
+  return std::string_view(packed.data() + start, end - start);
 }
 
 VertexColumns::VertexColumns(const core::Communicator& comm, std::vector<Column> columns, std::span<const GlobalId> ids,
@@ -72,6 +87,10 @@ VertexColumns::VertexColumns(const core::Communicator& comm, std::vector<Column>
   const auto twice = std::ranges::adjacent_find(index_, {}, &std::pair<GlobalId, std::size_t>::first);
   repeated_ = GlobalId{
       core::all_reduce_value(comm, number(twice == index_.end() ? kNoVertex : twice->first), core::Reduce::min)};
+  const auto sum = [&](std::uint64_t here) { return core::all_reduce_value(comm, here, core::Reduce::sum); };
+  const auto unused = static_cast<std::size_t>(std::ranges::count(ids, kNoVertex));
+  const std::uint64_t bytes = sum(rows_.bytes.size());
+  row_bytes_ = bytes / std::max<std::uint64_t>(1, sum(ids.size() - unused));
 }
 
 VertexColumns::Rows VertexColumns::rows_of(const core::Communicator& comm, std::span<const GlobalId> ids,

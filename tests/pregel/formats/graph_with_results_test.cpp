@@ -49,8 +49,8 @@ std::string file_with_results(const core::Communicator& comm, const std::string&
     ids.push_back(GlobalId{v});
     parents.push_back(v == 0 ? kNoVertex : GlobalId{v / 2});
     std::string row;
-    VertexColumns::append_value(row, fmt::format("a{}", v));
-    VertexColumns::append_value(row, fmt::format("b{}", v));
+    const std::array values{fmt::format("a{}", v), fmt::format("b{}", v)};
+    VertexColumns::pack(row, values.size(), [&](std::size_t c) { return std::optional<std::string_view>(values[c]); });
     rows.add(row);
   }
   const VertexColumns carried(comm, {{"first", ""}, {"second", ""}}, ids, rows);

@@ -1,6 +1,7 @@
 #include "result_rows.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
@@ -68,15 +69,40 @@ void write_pieces(const core::Communicator& comm, const ResultStretches& stretch
   }
 }
 
+/// Of texts, and of the elements of lists.
+static std::uint64_t bytes_beside_words(const TableColumn& column) {
+  const TableColumn::Buffers& buffers = column.buffers();
+  if (buffers.elements) return sizeof(std::uint64_t) * buffers.elements->size() + bytes_beside_words(*buffers.elements);
+  return buffers.texts ? buffers.texts->bytes.size() : 0;
+}
+
+std::size_t bytes_of_a_row(const core::Communicator& comm, const ResultTable& table, const NameDirectory* names,
+                           const VertexColumns* carried) {
+  const auto sum = [&](std::uint64_t here) { return core::all_reduce_value(comm, here, core::Reduce::sum); };
+  std::uint64_t texts = 0, of_vertices = table.id_name.empty() ? 0 : 1;
+  for (const NamedColumn& column : table.columns) {
+    const TableColumn* const typed = typed_column(table, column);
+    if (typed != nullptr) texts += bytes_beside_words(*typed);
+    if (typed == nullptr && std::holds_alternative<std::vector<GlobalId>>(column.values)) ++of_vertices;
+  }
+  texts = sum(texts);
+  std::uint64_t bytes =
+      sizeof(GlobalId) * (1 + table.columns.size()) + texts / std::max<std::uint64_t>(1, sum(table.ids.size()));
+  if (names != nullptr && names->size() != 0) {
+    constexpr std::uint64_t kLettersOfAKey = 36; // of a UUID
+    const detail::NameList& list = names->local_list();
+    bytes += of_vertices * (sum(list.texts.bytes.size() + kLettersOfAKey * list.wide_words.size()) / names->size());
+  }
+  return carried == nullptr ? bytes : bytes + carried->row_bytes() + sizeof(std::uint32_t) * carried->columns().size();
+}
+
 std::vector<VertexColumns::Column> carried_columns(const ResultTable& table, const WriteOptions& options) {
   std::vector<VertexColumns::Column> columns;
   if (options.carried == nullptr) return columns;
-  const auto is_taken = [&](const std::string& name) {
-    return name == table.id_name || std::ranges::contains(table.columns, name, &NamedColumn::name) ||
-           std::ranges::contains(columns, name, &VertexColumns::Column::name);
-  };
+  std::set<std::string> taken{table.id_name};
+  for (const NamedColumn& column : table.columns) taken.insert(column.name);
   for (VertexColumns::Column column : options.carried->columns()) {
-    while (is_taken(column.name)) column.name = "vertex_" + column.name;
+    while (!taken.insert(column.name).second) column.name = "vertex_" + column.name;
     columns.push_back(column);
   }
   return columns;

@@ -44,6 +44,12 @@ void write_pieces(const core::Communicator& comm, const ResultStretches& stretch
                   const VertexColumns* carried, const PieceEncoding& encoding, core::ThreadTeam& team,
                   tables::Output& output);
 
+/// No stretch has more than about so many bytes, unless one row has.
+inline constexpr std::size_t kBytesPerStretch = std::size_t{16} << 20;
+/// On average, with its names and its carried values, either of which may be null. It does not depend on the ranks. Collective.
+[[nodiscard]] std::size_t bytes_of_a_row(const core::Communicator& comm, const ResultTable& table,
+                                         const NameDirectory* names, const VertexColumns* carried);
+
 /// The carried columns, each under a name that the result does not have. Local.
 [[nodiscard]] std::vector<VertexColumns::Column> carried_columns(const ResultTable& table, const WriteOptions& options);
 

@@ -120,21 +120,10 @@ class RowsToCells {
 
 /// As many as have threads, and fit into a bounded memory: a row group is held as arrays and as bytes, and the one before
 /// waits to be written. Local.
-std::size_t row_groups_at_a_time(const ResultTable& table, const NameDirectory* names, std::size_t rows,
-                                 std::size_t width, int threads) {
+std::size_t row_groups_at_a_time(std::size_t bytes_of_a_group, int threads) {
   constexpr std::size_t kBytesOfARank = std::size_t{64} << 20, kBytesOfAThread = std::size_t{8} << 20, kCopies = 3;
-  std::size_t row_bytes = sizeof(std::uint64_t) * width;
-  if (names != nullptr && names->local_list().size() != 0) {
-    const detail::NameList& list = names->local_list();
-    const std::size_t name_bytes =
-        list.form == NameForm::text ? list.texts.bytes.size() / list.size() : 4 * sizeof(WordKey);
-    const auto has_vertices = [](const NamedColumn& column) {
-      return std::holds_alternative<std::vector<GlobalId>>(column.values);
-    };
-    row_bytes += name_bytes * (1 + static_cast<std::size_t>(std::ranges::count_if(table.columns, has_vertices)));
-  }
   const auto count = static_cast<std::size_t>(threads);
-  const std::size_t group_bytes = kCopies * rows * row_bytes;
+  const std::size_t group_bytes = kCopies * bytes_of_a_group;
   const std::size_t usual =
       std::clamp((kBytesOfARank + kBytesOfAThread * count) / group_bytes, std::min<std::size_t>(2, count), count);
   return std::clamp<std::size_t>(core::detail::bytes_for_a_part() / 4 / group_bytes, 1, usual);
@@ -154,7 +143,6 @@ std::string usual_id_type(const core::Communicator& comm, const NameDirectory* n
 std::uint64_t write_columnar_results(const core::Communicator& comm, const ResultTable& table,
                                      const NameDirectory* names, const std::string& path, tables::ColumnarFormat format,
                                      const WriteOptions& options) {
-  constexpr std::size_t kMostCells = std::size_t{1} << 21;
   const auto without_vertex = std::ranges::lower_bound(table.ids, kNoVertex); // as the totals of rows without a group
   std::uint64_t largest =
       without_vertex == table.ids.begin() || table.id_name.empty() ? 0 : number(*std::prev(without_vertex));
@@ -174,8 +162,9 @@ std::uint64_t write_columnar_results(const core::Communicator& comm, const Resul
   for (const VertexColumns::Column& column : carried_columns(table, options))
     columns.push_back({column.name, column.type});
 
-  const ResultStretches stretches(comm, table, std::clamp<std::size_t>(kMostCells / columns.size(), 1, kRowsPerStretch),
-                                  names);
+  const std::size_t row_bytes = bytes_of_a_row(comm, table, names, options.carried);
+  const ResultStretches stretches(comm, table,
+                                  std::clamp<std::size_t>(kBytesPerStretch / row_bytes, 1, kRowsPerStretch), names);
   const auto encoder = core::agree(comm, [&] { return make_encoder(format, columns); });
   tables::Output output(comm, path, *encoder);
   core::ThreadTeam alone(1);
@@ -190,8 +179,7 @@ std::uint64_t write_columnar_results(const core::Communicator& comm, const Resul
     };
     return encoder->encode_rows(rows.end - rows.begin, cells_of);
   };
-  const std::size_t at_a_time =
-      row_groups_at_a_time(table, names, stretches.rows_per_stretch(), columns.size(), team.size());
+  const std::size_t at_a_time = row_groups_at_a_time(stretches.rows_per_stretch() * row_bytes, team.size());
   write_pieces(comm, stretches, names, options.carried, {~std::size_t{0}, at_a_time, encode}, team, output);
   return output.commit();
 }

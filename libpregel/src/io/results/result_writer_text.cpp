@@ -10,7 +10,6 @@
 #include <fmt/format.h>
 
 #include "core/mpi/agreement.hpp"
-#include "core/mpi/collectives.hpp"
 #include "graph/keys/per_thread.hpp"
 #include "io/text/text_buffer.hpp"
 #include "result_rows.hpp"
@@ -136,24 +135,14 @@ class RowFormat final : public tables::Framing {
   std::vector<std::string> titles_; // of the columns behind the id
 };
 
-/// How many cells of the usual size the average name fills; at least one. Collective.
-std::size_t cells_of_a_name(const core::Communicator& comm, const NameDirectory* names) {
-  constexpr std::uint64_t kUsualBytesOfACell = 128;
-  if (names == nullptr || names->size() == 0) return 1;
-  const std::uint64_t bytes =
-      core::all_reduce_value<std::uint64_t>(comm, names->local_list().texts.bytes.size(), core::Reduce::sum);
-  return 1 + bytes / names->size() / kUsualBytesOfACell;
-}
-
 } // namespace
 
 std::uint64_t write_text_results(const core::Communicator& comm, const ResultTable& table, const NameDirectory* names,
                                  const std::string& path, TextLayout layout, std::size_t rows_per_stretch,
                                  const WriteOptions& options) {
-  constexpr std::size_t kUsualColumns = 16;
-  const std::size_t name_cells = cells_of_a_name(comm, names);
-  const std::size_t stretch_rows = rows_per_stretch / (1 + table.columns.size() / kUsualColumns) / name_cells;
-  const ResultStretches stretches(comm, table, std::max<std::size_t>(1, stretch_rows), names);
+  const std::size_t row_bytes = bytes_of_a_row(comm, table, names, options.carried);
+  const ResultStretches stretches(comm, table,
+                                  std::clamp<std::size_t>(kBytesPerStretch / row_bytes, 1, rows_per_stretch), names);
   const RowFormat format(layout, table, names, options, tables::names_folder(path) ? 0 : stretches.total_rows());
   core::ThreadTeam alone(1);
   core::ThreadTeam& team = options.team != nullptr ? *options.team : alone;
@@ -168,8 +157,9 @@ std::uint64_t write_text_results(const core::Communicator& comm, const ResultTab
     for (std::size_t row = rows.begin; row < rows.end; ++row) format.append_row(rows, row, lines[thread]);
     return buffers.piece_of(lines[thread].text);
   };
-  constexpr std::size_t kCellsOfAPiece = 8192, kPiecesOfAThread = 4;
-  const PieceEncoding encoding{std::max<std::size_t>(1, kCellsOfAPiece / (table.columns.size() + 1) / name_cells),
+  constexpr std::size_t kCellsOfAPiece = 8192, kBytesOfAPiece = 1 << 20, kPiecesOfAThread = 4;
+  const std::size_t piece_rows = std::min(kCellsOfAPiece / (table.columns.size() + 1), kBytesOfAPiece / row_bytes);
+  const PieceEncoding encoding{std::max<std::size_t>(1, piece_rows),
                                kPiecesOfAThread * static_cast<std::size_t>(team.size()), encode};
   write_pieces(comm, stretches, names, options.carried, encoding, team, output);
   return output.commit();

@@ -103,12 +103,11 @@ StringPack without_words_for_null(StringPack packed, std::span<const TextType> t
   const VertexColumns::Rows rows({std::move(packed), places});
   std::string row;
   for (const std::size_t place : places) {
-    row.clear();
-    for (std::size_t c = 0; c < types.size(); ++c) {
+    VertexColumns::pack(row, types.size(), [&](std::size_t c) {
       const std::optional<std::string_view> value = rows.value(place, c);
       const bool is_null = value && types[c].has_words_for_null() && is_word_for_null(tables::Cell::of_text(*value));
-      VertexColumns::append_value(row, is_null ? std::nullopt : value);
-    }
+      return is_null ? std::nullopt : value;
+    });
     cleaned.add(row);
   }
   return cleaned;
@@ -147,12 +146,11 @@ VertexColumns detail::read_vertex_columns(const core::Communicator& comm, const 
   const auto take = [&](int thread, const tables::Batch& batch, std::span<const std::uint32_t> taken) {
     std::string packed, scratch;
     for (const std::uint32_t row : taken) {
-      packed.clear();
-      for (std::size_t c = 0; c < kept.size(); ++c) {
+      VertexColumns::pack(packed, kept.size(), [&](std::size_t c) {
         const tables::Cell& cell = batch.at(row, c + 1);
-        VertexColumns::append_value(packed, cell.is_null() ? std::nullopt : std::optional(text_of(cell, scratch)));
         if (kept[c].type.empty() && cell.is_text()) shares[thread].types[c].add(cell.text());
-      }
+        return cell.is_null() ? std::nullopt : std::optional(text_of(cell, scratch));
+      });
       shares[thread].add(packed);
     }
   };

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/detail/function_ref.hpp"
 #include "core/mpi/communicator.hpp"
 #include "pregel/detail/graph/input/types.hpp"
 #include "pregel/detail/graph/string_pack.hpp"
@@ -27,7 +28,7 @@ class VertexColumns {
   /// The values of some vertices. All members are local.
   class Rows {
    public:
-    /// `rows` are packed by append_value().
+    /// `rows` are made by pack().
     explicit Rows(detail::PickedStrings rows = {}) : rows_(std::move(rows)) {}
     /// Nothing for a null, and for a vertex that the table does not have.
     [[nodiscard]] std::optional<std::string_view> value(std::size_t row, std::size_t column) const noexcept;
@@ -40,8 +41,10 @@ class VertexColumns {
     detail::PickedStrings rows_;
   };
 
-  /// Appends a value to a packed row. Local.
-  static void append_value(std::string& row, std::optional<std::string_view> value);
+  /// Replaces `row` by the values value_at(0 .. count-1), each of which must stay until the next call. InputError for a
+  /// row of 2 GiB or more. Local.
+  static void pack(std::string& row, std::size_t count,
+                   core::FunctionRef<std::optional<std::string_view>(std::size_t)> value_at);
 
   /// `rows[i]` belongs to `ids[i]`, on any rank. Collective.
   VertexColumns(const core::Communicator& comm, std::vector<Column> columns, std::span<const GlobalId> ids,
@@ -51,6 +54,8 @@ class VertexColumns {
   [[nodiscard]] const std::vector<Column>& columns() const noexcept { return columns_; }
   /// The smallest id that has several rows; kNoVertex if there is none. Local, and the same on all ranks.
   [[nodiscard]] GlobalId repeated() const noexcept { return repeated_; }
+  /// Of a packed row on average. Local, and the same for any number of ranks.
+  [[nodiscard]] std::uint64_t row_bytes() const noexcept { return row_bytes_; }
   /// Of any ids. Collective.
   [[nodiscard]] Rows rows_of(const core::Communicator& comm, std::span<const GlobalId> ids,
                              core::ThreadTeam& team) const;
@@ -60,6 +65,7 @@ class VertexColumns {
   std::vector<std::pair<GlobalId, std::size_t>> index_; // ascending, into rows_
   detail::StringPack rows_;
   GlobalId repeated_ = kNoVertex;
+  std::uint64_t row_bytes_ = 0;
 };
 
 } // namespace pregel

@@ -4,6 +4,7 @@
 #include <array>
 #include <cmath>
 #include <memory>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -122,19 +123,22 @@ AttributeText text_of_real(double value) {
 }
 
 void add_carried_attributes(const Writing& writing, const VertexColumns& carried, std::vector<Attribute>& of_nodes) {
-  constexpr std::uint64_t kBytesOfARow = 2048; // not known, so generous
+  constexpr std::uint64_t kCopies = 3, kBytesToAsk = 64; // a row is picked, sent and printed
   using Held = HeldBatch<std::optional<VertexColumns::Rows>>;
   const auto batch = std::make_shared<Held>();
+  std::set<std::string> taken;
+  for (const Attribute& attribute : of_nodes) taken.insert(attribute.name);
   for (std::size_t c = 0; c < carried.columns().size(); ++c) {
     const auto& [name, type] = carried.columns()[c];
     const auto text_at = [batch, c, is_boolean = type == "bool"](std::size_t row) {
       const std::optional<std::string_view> value = batch->values.value().value(row - batch->begin, c);
       return value && is_boolean ? AttributeText(tables::lower_case(*value)) : AttributeText(value);
     };
-    const bool is_taken = std::ranges::contains(of_nodes, name, &Attribute::name);
+    const bool is_taken = taken.contains(name);
     of_nodes.push_back({is_taken ? "vertex_" + name : name, xml_type_of(type), text_at});
+    taken.insert(of_nodes.back().name);
     if (c > 0) continue; // the first column fetches for all
-    of_nodes.back().fetched_bytes = kBytesOfARow;
+    of_nodes.back().fetched_bytes = kCopies * carried.row_bytes() + kBytesToAsk;
     of_nodes.back().fetch = [&writing, &carried, batch](std::size_t begin, std::size_t end) {
       core::ThreadTeam alone(1);
       batch->values.reset();

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <map>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -19,6 +20,7 @@
 #include "pregel/error.hpp"
 #include "tables/column_names.hpp"
 #include "tables/fields.hpp"
+#include "xml_census.hpp"
 
 namespace pregel {
 
@@ -135,6 +137,20 @@ GraphInput read_graphml(const Reading& reading) {
   return input;
 }
 
+/// Beside the document, the reader holds lists of its elements, which double as they grow, and the set of its ids.
+std::optional<GraphSize> size_of_graphml(const std::string& path) {
+  constexpr std::uint64_t kBytesOfANode = 160, kBytesOfAnEdge = 112, kBytesOfAValue = 2 * sizeof(GraphmlRows::Value);
+  const XmlCensus census = take_xml_census(path);
+  GraphSize size;
+  size.vertices = census.nodes != 0 ? census.nodes : census.edges; // some files do not declare them
+  size.edges = census.edges;
+  size.source = "a count of its elements";
+  const std::uint64_t names = census.bytes / 2; // an id stands in its node and in an edge
+  size.reader_bytes = census.document_bytes() + names + kBytesOfANode * size.vertices + kBytesOfAnEdge * size.edges +
+                      kBytesOfAValue * census.data;
+  return size;
+}
+
 /// As a table's cell of that type would give it.
 std::optional<std::string> typed_value(const GraphmlRows& nodes, std::size_t row, std::size_t column) {
   const tables::Cell cell = nodes.at(row, column);
@@ -164,19 +180,24 @@ NodeAttributes read_node_attributes(const std::string& path, std::span<const std
   if (const std::string& first = wanted.front();
       first == "id" || first == "1" || (means(first, tables::Meaning::vertex) && !std::ranges::contains(known, first)))
     wanted = wanted.subspan(1);
+  std::map<std::string_view, std::size_t> positions;
+  for (std::size_t i = 0; i < known.size(); ++i) positions.emplace(known[i], i);
   NodeAttributes found;
   std::vector<std::size_t> columns;
   for (const std::string& name : wanted) {
-    const auto position = static_cast<std::size_t>(std::ranges::find(known, name) - known.begin());
-    if (position == known.size())
+    const auto position = positions.find(name);
+    if (position == positions.end())
       file.xml.refuse(file.xml.root(), fmt::format("nodes have no attribute {}; they have: {}", tables::in_quotes(name),
                                                    fmt::join(known, ", ")));
-    columns.push_back(nodes.first_attribute() + position);
+    columns.push_back(nodes.first_attribute() + position->second);
     found.columns.push_back({name, nodes.columns()[columns.back()].type});
   }
   for (std::size_t row = 0; row < nodes.size(); ++row) {
     std::string packed;
-    for (const std::size_t column : columns) VertexColumns::append_value(packed, typed_value(nodes, row, column));
+    std::optional<std::string> value;
+    VertexColumns::pack(packed, columns.size(), [&](std::size_t c) {
+      return std::optional<std::string_view>(value = typed_value(nodes, row, columns[c]));
+    });
     found.ids.emplace_back(nodes.at(row, 0).text());
     found.rows.add(packed);
   }
@@ -188,6 +209,7 @@ Format graphml_format() {
           .endings = {".graphml"},
           .has_signature = begins_graphml,
           .read = read_graphml,
+          .size_in_header = size_of_graphml,
           .choices = {.columns = true, .vertex_file = true},
           .describes_vertices = true,
           .fetches_names = true,

@@ -18,7 +18,7 @@ namespace pregel {
 struct NodeAttributes {
   std::vector<VertexColumns::Column> columns;
   std::vector<std::string> ids;
-  detail::StringPack rows; ///< packed by VertexColumns::append_value()
+  detail::StringPack rows; ///< made by VertexColumns::pack()
 };
 /// Those of these names, of which the first may stand for the ids. FileError for a name that the file lacks, or a value that is not of its type. Local.
 [[nodiscard]] NodeAttributes read_node_attributes(const std::string& path, std::span<const std::string> wanted);

@@ -141,10 +141,10 @@ class AttributeKeeper {
       mine.push_back(rest.empty() ? Values() : get_values(rest));
     }
     std::vector<Attribute> kept = attributes_of(rows.get(), std::move(mine));
-    std::erase_if(kept, [&](const Attribute& attribute) {
-      return carried != nullptr &&
-             std::ranges::contains(carried->columns(), attribute.name, &VertexColumns::Column::name);
-    });
+    std::set<std::string> are_carried;
+    for (std::size_t c = 0; carried != nullptr && c < carried->columns().size(); ++c)
+      are_carried.insert(carried->columns()[c].name);
+    std::erase_if(kept, [&](const Attribute& attribute) { return are_carried.contains(attribute.name); });
     add(std::move(kept), "vertex_", graph_.of_nodes);
     if (rows && (rows->has_nested_data() || input_.rows->has_nested_data()))
       core::log_warning("warning: " + writing_.path + ": of the input's drawing, only labels and positions are kept");
@@ -229,7 +229,7 @@ class AttributeKeeper {
     for (const auto& [id, bytes] : packed) {
       if (id == kNoVertex) continue;
       std::string row;
-      VertexColumns::append_value(row, bytes);
+      VertexColumns::pack(row, 1, [&](std::size_t) { return std::optional<std::string_view>(bytes); });
       ids.push_back(id);
       rows.add(row);
     }
