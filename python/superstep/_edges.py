@@ -85,6 +85,8 @@ def _column(what: str, values: Any) -> Any:
         raise InputError(f"{what} has {array.ndim} dimensions; one is wanted")
     if len(array) == 0:
         return np.empty(0, np.int64)
+    if array.dtype.kind == "T":  # StringDType, whose missing values are refused as objects
+        return array.astype(object)
     if array.dtype == object and not isinstance(array[0], str):
         for i, value in enumerate(array):
             if not isinstance(value, (int, np.integer)) or isinstance(value, bool) or not 0 <= value < 2**64:

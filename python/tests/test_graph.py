@@ -123,6 +123,20 @@ def test_names(tmp_path):
     assert graph.msf().to_dict() == {("--x", "7"): 1, ("--x", "Al B"): 1, ("Al B", "Zoë"): 1}
 
 
+@pytest.mark.skipif(not hasattr(getattr(np, "dtypes", None), "StringDType"), reason="needs NumPy 2")
+def test_names_of_string_dtype():
+    def strings(*values):
+        return np.array(values, np.dtypes.StringDType(na_object=None))
+
+    graph = Graph.from_arrays(strings("Zoë", "Al"), strings("Al", "Bo"), vertices=strings("alone"))
+    result = graph.wcc()
+    assert result.to_dict() == {"Al": "Al", "Bo": "Al", "Zoë": "Al", "alone": "alone"}
+    result.columns["kind"] = strings("x", None, "y", "x")
+    assert result.where("kind = 'x'").vertices.tolist() == ["Al", "alone"]
+    with pytest.raises(InputError, match="a vertex is None"):
+        Graph.from_arrays(strings(None, "Al"), strings("Al", "Bo"))
+
+
 def test_ids_of_64_bits_and_nodes_of_any_kind():
     result = Graph.from_arrays([2**64 - 2], [5]).bfs(2**64 - 2, target=5)
     assert (result.to_dict(), result.path) == ({5: 1, 2**64 - 2: 0}, [2**64 - 2, 5])

@@ -97,6 +97,8 @@ def _plain(values: np.ndarray) -> np.ndarray:
         return without_marks_of_vertices(values)
     if values.dtype == object and set(map(type, values.flat)) - {type(None)} == {datetime.timedelta}:
         values = values.astype("m8[us]")
+    if values.dtype.kind == "T":  # StringDType
+        return values.astype(object)
     if values.dtype.kind == "m":
         if _has_nanoseconds(values):
             raise InputError("durations count microseconds, and these have nanoseconds; round them, or give integers")

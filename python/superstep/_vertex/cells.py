@@ -56,7 +56,7 @@ def _microseconds(time: Any) -> int:
 
 def missing_in(values: np.ndarray) -> np.ndarray:
     is_missing = values != values  # noqa: PLR0124 (NaN and NaT of any library)
-    if values.dtype.kind in "OU":
+    if values.dtype.kind in "OUT":
         is_missing |= np.array([value is None or value == "" for value in values.tolist()], bool)
     return np.asarray(is_missing)
 
