@@ -21,6 +21,7 @@ REGISTRY = {
     "joins": ("joins", "joins and totals of results, against DuckDB"),
     "rank-memory": ("scaling.rank_memory", "memory and traffic per rank, against the estimate of --dry-run"),
     "memory-sweep": ("memory_sweep", "every algorithm under a half and a quarter of its peak, and the estimate of that peak"),
+    "growth": ("growth", "processor time and memory at ten times the rows, columns, parts, sources, steps and list values"),
     "recovery": ("recovery_table", "the time of a recovery in place"),
     "python": ("python_table", "the NetworkX backend, against NetworkX"),
     "billion": ("scaling.billion_edges", "PageRank on a billion edges, with and without a memory limit"),
