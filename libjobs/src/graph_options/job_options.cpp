@@ -91,8 +91,10 @@ nlohmann::json identity_of(const PregelOptions& job, const AlgorithmChoice& o) {
       identity[fmt::format("--{}", parameter.name)] = a.text(std::string(parameter.name), parameter.default_text);
   }
   std::string later; // as far as they decide which graphs are stored
-  for (const AlgorithmChoice& other : job.others)
-    later += fmt::format("{}{} ({})", later.empty() ? "" : ", ", other.algorithm, recorded_variant(job, other));
+  if (!job.checkpoint_dir.empty() || job.checkpoint_memory) { // each of many steps would have the whole list
+    for (const AlgorithmChoice& other : job.others)
+      later += fmt::format("{}{} ({})", later.empty() ? "" : ", ", other.algorithm, recorded_variant(job, other));
+  }
   if (o.parameters.traits.all_labels_are_classes) identity[kAllLabelsAreClasses] = nullptr;
   if (job.has_old_defaults) record_old_defaults(o, identity);
   identity["--then"] = if_given(!later.empty(), later);
