@@ -137,14 +137,14 @@ void AlgorithmList::while_loading(const std::function<void()>& load) {
 void AlgorithmList::limit_memory(std::optional<JobToForecast> job) {
   memory_.reset(); // of an earlier attempt
   forecast_job_ = std::move(job);
-  memory_ = std::make_unique<MemoryLimit>(world(), o_, [this] { return forecast_need(); });
+  memory_ = std::make_unique<MemoryLimit>(world(), o_, [this] { return own_forecast().need; });
   if (forecast_job_) refuse_what_cannot_fit(world(), *forecast_job_, job_.team());
 }
 
-std::uint64_t AlgorithmList::forecast_need() try {
-  return forecast_job_ ? forecast(world(), *forecast_job_, &job_.team()).need : 0;
+Forecast AlgorithmList::own_forecast() try {
+  return forecast_job_ ? forecast(world(), *forecast_job_, &job_.team()) : Forecast();
 } catch (const core::InputError&) { // on all ranks
-  return 0;
+  return {};
 }
 
 void AlgorithmList::refuse_by_forecast() {
@@ -153,9 +153,10 @@ void AlgorithmList::refuse_by_forecast() {
   const std::uint64_t refused = core::all_reduce_value(world(), refused_need(), core::Reduce::max);
   const ProcessLimit limit = process_limit();
   set_memory_limit(limit); // so that the ids can be counted
-  const std::uint64_t need = forecast_need();
-  if (need > refused)
-    pregel::refuse_on_all_ranks(core::broadcast_string(world(), refusal_of_limit(limit, need, "the job"), 0));
+  const Forecast found = own_forecast();
+  if (found.need > refused)
+    pregel::refuse_on_all_ranks(
+        core::broadcast_string(world(), refusal_of_limit(limit, found.need, "the job") + advice_on_input(found), 0));
 }
 
 void AlgorithmList::tell_of_disk() {

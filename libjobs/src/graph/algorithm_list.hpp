@@ -81,8 +81,8 @@ class AlgorithmList {
   [[nodiscard]] pregel::JobOptions observed(pregel::JobOptions options);
   void prepare();
   void tell_of_disk();
-  /// What a rank needs for `forecast_job_`; 0 if that is not known.
-  [[nodiscard]] std::uint64_t forecast_need();
+  /// Of `forecast_job_`; its need is 0 if that is not known.
+  [[nodiscard]] Forecast own_forecast();
   /// If the forecast explains why loading has come to the limit, throws a refusal that names the limit for the whole job.
   void refuse_by_forecast();
   void read_start_values(Step& step, const pregel::LoadedGraph& loaded);

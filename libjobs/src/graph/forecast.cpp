@@ -145,7 +145,7 @@ std::string refusal_of(const Forecast& f) {
         graph, core::bytes_text(bytes_to_allocate(f)), core::bytes_text(f.address_space.value_or(0)));
   const core::detail::ProcessLimit limit{f.available / static_cast<std::uint64_t>(f.ranks_here), f.is_limited,
                                          f.ranks_here};
-  std::string line = core::detail::refusal_of_limit(limit, f.need, "the job on " + graph);
+  std::string line = core::detail::refusal_of_limit(limit, f.need, "the job on " + graph) + advice_on_input(f);
   if (!f.needs_edges.empty()) return line + fmt::format(" ({} needs edges in memory)", f.needs_edges);
   if (!f.lack_of_disk.empty() && gains_by_disk(f, f.least, f.memory.peak()))
     return line + "; the disk would help, but " + f.lack_of_disk;
@@ -228,7 +228,13 @@ Forecast forecast(const core::Communicator& comm, const JobToForecast& asked, co
   const std::uint64_t resident = core::all_reduce_value(comm, resident_here, core::Reduce::max);
   guess_degrees(job);
   std::optional<pregel::detail::IdCensus> census;
-  if (!o.graph.empty() && !f.size.exact) census = pregel::detail::take_id_census(comm, source.file, *team);
+  constexpr std::uint64_t kMostBytesOfACensus = 64 << 20;
+  if (!o.graph.empty() && !f.size.exact) {
+    if (f.size.reader_bytes <= kMostBytesOfACensus)
+      census = pregel::detail::take_id_census(comm, source.file, *team);
+    else
+      job.size.vertices = 2 * job.size.edges; // at most
+  }
   if (census) {
     job.size.vertices = census->vertices;
     job.size.edges = census->rows;
@@ -254,6 +260,12 @@ Forecast forecast(const core::Communicator& comm, const JobToForecast& asked, co
   if (prepared) build.partitioner = prepared->graph.placement_for(placement).partitioner;
   f.plan = plan_lines(job, plan, build, site);
   return f;
+}
+
+std::string advice_on_input(const Forecast& f) {
+  if (f.size.reader_bytes <= f.need / 3) return "";
+  return fmt::format("; reading this file takes up to {} at once, which CSV, or Parquet in small row groups, would not",
+                     core::bytes_text(f.size.reader_bytes));
 }
 
 std::vector<std::string> lines_of(const Forecast& f) {

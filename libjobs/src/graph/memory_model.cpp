@@ -213,10 +213,11 @@ void add_carried_columns(const JobShape& job, const IdCensus& census, MemoryFore
 /// Of a row group of a Parquet or Arrow result while it is encoded; 0 for other results.
 double row_group_bytes(const PregelOptions& o, const AlgorithmChoice& choice, double vertices, double name,
                        double carried) {
-  constexpr double kRowsOfAGroup = 1 << 17, kCopies = 3;
+  constexpr double kRowsOfAGroup = 1 << 17, kBytesOfAGroup = 16 << 20, kCopies = 3;
   if (!tables::columnar_format_of(choice.output) && !tables::columnar_format_of(o.joined)) return 0;
   const bool has_values = pregel::find_algorithm(choice.algorithm).meaning.result == pregel::ResultKind::values;
-  return kCopies * std::min(kRowsOfAGroup, vertices) * (name + (has_values ? 8 : name) + carried);
+  return kCopies *
+         std::min(kBytesOfAGroup, std::min(kRowsOfAGroup, vertices) * (name + (has_values ? 8 : name) + carried));
 }
 
 /// The same of the job's largest result.
@@ -232,6 +233,12 @@ double row_group_bytes(const JobShape& job, const std::optional<IdCensus>& censu
   return most;
 }
 
+MemoryForecast with_reader(const JobShape& job, MemoryForecast m) {
+  m.loading += job.size.reader_bytes;
+  m.loading_tables += job.size.reader_bytes;
+  return m;
+}
+
 } // namespace
 
 std::uint64_t MemoryForecast::peak() const noexcept {
@@ -244,7 +251,7 @@ std::uint64_t MemoryForecast::least() const noexcept {
 }
 
 MemoryForecast basic_memory_of(const JobShape& job) {
-  return graphs_and_runs(job, 0, false);
+  return with_reader(job, graphs_and_runs(job, 0, false));
 }
 
 MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus>& census, std::uint64_t resident) {
@@ -295,7 +302,7 @@ MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus
   m.output += whole_bytes(fetched + of_threads(4, 16) + groups);
   for (std::uint64_t* const bytes : {&m.loading, &m.values, &m.least_values})
     *bytes = whole_bytes(static_cast<double>(*bytes) * kDeviation);
-  return m;
+  return with_reader(job, m);
 }
 
 RunBytes bytes_of_run(const PregelOptions& options, const AlgorithmChoice& choice,

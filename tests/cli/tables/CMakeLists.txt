@@ -1,6 +1,7 @@
 set(tested_programs pregel pstrain graphgen)
 superstep_cli_test(NAME tables_text SCRIPT text_tables_test.py TIMEOUT 240)
 superstep_cli_test(NAME tables_columnar SCRIPT columnar_test.py TIMEOUT 240 LABELS arrow always)
+superstep_cli_test(NAME tables_large SCRIPT large_inputs_test.py TIMEOUT 240 LABELS arrow)
 superstep_cli_test(NAME tables_real_ids SCRIPT real_ids_test.py TIMEOUT 300 LABELS arrow versions)
 superstep_cli_test(NAME tables_ordinary SCRIPT ordinary_inputs_test.py TIMEOUT 240)
 superstep_cli_test(NAME tables_exports SCRIPT exports_test.py TIMEOUT 240)
