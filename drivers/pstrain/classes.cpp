@@ -75,7 +75,9 @@ void name_occurring_classes(const core::Communicator& comm, const PstrainOptions
   data.options.columns.classes = names;
   if (data.streamed || o.alpha != 0) {
     train.shares.clear();
-    train.shares = ps::load_dataset<T>(comm, data.options, roles.workers_of(comm.rank()), roles.workers()).shares;
+    ps::Dataset<T> again = ps::load_dataset<T>(comm, data.options, roles.workers_of(comm.rank()), roles.workers());
+    train.shares = std::move(again.shares);
+    train.volume = again.volume;
   } else {
     for (ps::Examples<T>& share : train.shares)
       for (T& label : share.labels) label = numbers[static_cast<std::size_t>(label)];

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 #include <sstream>
 #include <vector>
 
@@ -11,10 +12,10 @@
 #include "classes.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/mpi/copy_placement.hpp"
 #include "core/run/log.hpp"
-#include "core/threads/memory.hpp"
 #include "core/threads/memory_limits.hpp"
+#include "core/threads/process_limit.hpp"
+#include "data/columns/hashed_columns.hpp"
 #include "ps/detail/strategies/strategy.hpp"
 
 namespace drivers {
@@ -27,6 +28,7 @@ ps::DataOptions source_of(const PstrainOptions& o) {
   options.seed = o.training.seed;
   options.tolerant = o.tolerant;
   options.standardise = o.prepares;
+  options.memory_limit = memory_for_rows(o);
   options.penalty = o.states_penalty() ? o.l2 : 0;
   options.one_hot = !why_not_sparse(o).empty();
   // Without a file to name them in, few categories are enough to notice unseen ones.
@@ -80,10 +82,10 @@ bool has_test_part(const std::string& source) {
   return source == "digits" || source.starts_with("synthetic:");
 }
 
-std::uint64_t memory_for_rows(const core::Communicator& comm, const PstrainOptions& o) {
-  const auto ranks_here = static_cast<std::uint64_t>(core::ranks_on_this_node(comm));
-  if (o.memory_limit) return *o.memory_limit / ranks_here;
-  return std::min(core::available_bytes() / ranks_here, core::address_space_left()) / 2;
+std::uint64_t memory_for_rows(const PstrainOptions& o) {
+  if (o.row_bytes != 0) return o.row_bytes;
+  const std::uint64_t left = core::address_space_left(); // which the memory limit knows nothing of
+  return left == core::detail::kNoLimit ? 0 : left / 4 + 1;
 }
 
 DataTraits look_at_first_rows(const core::Communicator& comm, const PstrainOptions& o) {
@@ -96,6 +98,8 @@ DataTraits look_at_first_rows(const core::Communicator& comm, const PstrainOptio
   ps::Dataset<double> data;
   try {
     data = ps::load_dataset<double>(comm, options, std::vector<std::size_t>(comm.rank() == reader ? 1 : 0), 1);
+  } catch (const core::detail::LimitError&) { // other traits would give another model
+    throw;
   } catch (const core::InputError&) { // on all ranks, and again when all rows are read
     return {};
   }
@@ -111,23 +115,20 @@ Data<T> load(const core::Communicator& comm, const PstrainOptions& o, const ps::
   ps::DataOptions options = source_of(o);
   options.alpha = o.alpha;
   options.omits_ones = o.sparse_model;
-  // Three quarters for training, an eighth each for the sample and the test.
-  const std::uint64_t eighth = std::max<std::uint64_t>(1, memory_for_rows(comm, o) / 8);
-  options.memory_limit = (o.training.coding.empty() ? 6 : 3) * eighth;
   Data<T> data;
   data.train = ps::load_dataset<T>(comm, options, mine, roles.workers());
+  const std::set<std::string_view> classes(data.train.columns.classes.begin(), data.train.columns.classes.end());
   for (const std::string& word : names_of_columns(o.kept_labels.value_or(""))) {
-    if (!std::ranges::contains(data.train.columns.classes, word))
+    if (!classes.contains(word))
       throw core::InputError(fmt::format("--keep-labels: {} has no class '{}'", o.data, word));
   }
   if (!o.gradients && !o.data.starts_with("synthetic:")) data.train.inferred.emplace_back("gradients");
   if (data.train.clamped && comm.rank() == 0)
     core::log_warning("warning: " + o.data +
                       ": indices above --features are dropped, and labels beyond --classes count as the last class");
-  const bool on_disk = !data.train.shares.empty() && data.train.shares.front().file;
-  data.streamed = core::all_reduce_value(comm, on_disk ? 1 : 0, core::Reduce::max) != 0;
+  data.streamed = is_streamed(comm, data.train);
   data.options = options;
-  name_occurring_classes(comm, o, roles, data);
+  if (data.train.volume.lacking_bytes == 0) name_occurring_classes(comm, o, roles, data);
   return data;
 }
 
@@ -137,12 +138,12 @@ void load_test(const core::Communicator& comm, const PstrainOptions& o, const ps
   ps::DataOptions options = options_of_further_rows(o, data);
   ps::load_coded_shares(comm, options, o.training, roles, data.train);
   options.alpha = 0;
-  options.memory_limit /= o.training.coding.empty() ? 6 : 3;
+  options.memory_limit = memory_for_rows(o);
   if (o.loss_sample > 0) {
-    ps::DataOptions sample = options;
-    sample.max_rows = o.loss_sample;
+    options.max_rows = o.loss_sample;
     const std::vector<std::size_t> whole(comm.rank() == roles.monitor_rank() ? 1 : 0); // worker 0 of one
-    ps::Dataset<T> first_rows = ps::load_dataset<T>(comm, sample, whole, 1);
+    ps::Dataset<T> first_rows = ps::load_dataset<T>(comm, options, whole, 1);
+    options.max_rows = 0;
     if (!first_rows.shares.empty()) data.sample = std::move(first_rows.shares.front());
   }
   if (o.test.empty() && !has_test_part(o.data)) return;
@@ -168,8 +169,10 @@ std::string describe(const ps::TableColumns& columns) {
                        names.size() > kShown ? ", …" : "");
   };
   if (columns.features.empty()) return columns.first_index == 0 ? "indices count from 0" : "";
-  std::vector<std::string> numbers = columns.features;
-  std::erase_if(numbers, [&](const std::string& name) { return std::ranges::contains(columns.categories, name); });
+  const std::vector<char> is_category = ps::which_are_categories(columns);
+  std::vector<std::string> numbers;
+  for (std::size_t c = 0; c < is_category.size(); ++c)
+    if (is_category[c] == 0) numbers.push_back(columns.features[c]);
   std::string text = fmt::format("label '{}'", columns.label);
   if (!columns.classes.empty()) text += " with the classes " + first_of(columns.classes);
   if (!columns.weight.empty()) text += fmt::format("; weight '{}'", columns.weight);

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/mpi/communicator.hpp"
+#include "core/mpi/collectives.hpp"
 #include "data/summary.hpp"
 #include "options.hpp"
 #include "ps/detail/data/dataset.hpp"
@@ -44,8 +44,13 @@ template <class T>
   return static_cast<std::size_t>(std::ranges::max_element(probabilities) - probabilities.begin());
 }
 
-/// Bytes that this rank's rows may take. Collective.
-[[nodiscard]] std::uint64_t memory_for_rows(const core::Communicator& comm, const PstrainOptions& options);
+/// ps::DataOptions::memory_limit, by --row-bytes and ulimit. Local.
+[[nodiscard]] std::uint64_t memory_for_rows(const PstrainOptions& options);
+/// Whether some rank has its rows on disk. Collective.
+template <class T>
+[[nodiscard]] bool is_streamed(const core::Communicator& comm, const ps::Dataset<T>& data) {
+  return core::all_reduce_value(comm, !data.shares.empty() && data.shares.front().file ? 1 : 0, core::Reduce::max) != 0;
+}
 
 /// Of the first training rows; nothing is known if they are wrong. Collective.
 [[nodiscard]] DataTraits look_at_first_rows(const core::Communicator& comm, const PstrainOptions& options);

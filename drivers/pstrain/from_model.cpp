@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <set>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -28,11 +29,13 @@ void take_option(const PstrainOptions& o, const char* option, const Value& of_mo
 }
 
 void check_columns(const PstrainOptions& o, const ps::TableColumns& columns) {
+  const std::set<std::string_view> features(columns.features.begin(), columns.features.end()),
+      categories(columns.categories.begin(), columns.categories.end());
   for (const std::string& name : names_of_columns(o.ignore))
-    if (std::ranges::contains(columns.features, name))
+    if (features.contains(name))
       throw core::InputError(fmt::format("--ignore {}: it is a feature of --from {}", name, o.from));
   for (const std::string& name : names_of_columns(o.categories))
-    if (std::ranges::contains(columns.features, name) && !std::ranges::contains(columns.categories, name))
+    if (features.contains(name) && !categories.contains(name))
       throw core::InputError(fmt::format("--categories {}: it is a column of numbers in --from {}", name, o.from));
 }
 

@@ -8,6 +8,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
+#include "data/columns/hashed_columns.hpp"
 #include "strategies/training/worker.hpp"
 
 namespace drivers {
@@ -68,9 +69,10 @@ template <class T>
 void warn_of_many_categories(const core::Communicator& comm, const PstrainOptions& o, const Data<T>& data) {
   constexpr std::size_t kAtATime = 1024;
   const ps::TableColumns& columns = data.train.columns;
+  const std::vector<char> is_category = ps::which_are_categories(columns);
   std::vector<CategorySample> samples;
   for (std::size_t c = 0; c < columns.values.size(); ++c) {
-    if (!columns.values[c].empty() || !std::ranges::contains(columns.categories, columns.features[c])) continue;
+    if (!columns.values[c].empty() || is_category[c] == 0) continue;
     samples.emplace_back(comm, data.train, c, false);
     if (data.test && data.test->columns.hashed) samples.emplace_back(comm, *data.test, c, true);
   }

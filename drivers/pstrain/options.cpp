@@ -87,8 +87,9 @@ void add_data_options(OptionTable& add, PstrainOptions& o) {
       "(default: round-robin)",
       {.least = 1e-6, .most = 1e9});
   add("memory-limit", o.memory,
-      "memory for the data of all ranks of a host: half of what is available (auto), unlimited (off), or a size such "
-      "as 500M or 12G; larger data is streamed from files in TMPDIR",
+      "peak memory of all ranks of a host: what the host allows (auto), unlimited (off), or a size such as 500M or "
+      "12G; "
+      "rows that do not fit are streamed from files in TMPDIR, and a model that does not fit is refused",
       {"auto|off|BYTES"});
 }
 
@@ -172,6 +173,9 @@ void add_drill_options(OptionTable& add, PstrainOptions& o) {
       {.placeholder = "SECONDS", .most = 1e6});
   add("straggler-mode", o.straggler_mode, "whether a straggler sleeps or repeats its computation",
       {.choices = {"sleep", "compute"}});
+  add("row-bytes", o.row_bytes, "stream the rows of a rank from disk unless they can be loaded within this many bytes",
+      {.least = 1});
+  add.at("row-bytes").usual.clear();
 }
 
 void add_output_options(OptionTable& add, PstrainOptions& o) {
@@ -185,6 +189,7 @@ void add_output_options(OptionTable& add, PstrainOptions& o) {
       "apply this model to --data instead of training; digits and synthetic data supply their test set; needs --output",
       {"FILE"});
   add("carry", o.carry, "with --predict: columns of --data to copy into the table, besides id", {"NAME[,NAME...]"});
+  add("dry-run", o.dry_run, "read the data, and print the settings and the memory of the job without training");
   add("progress", o.progress, "print progress even if standard error is not a terminal");
   add("quiet", o.quiet, "print errors only", {.excludes = {"progress"}});
 }

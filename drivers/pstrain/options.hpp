@@ -45,7 +45,8 @@ struct PstrainOptions : ps::detail::TrainingSettings {
   bool tolerant = true;            ///< as in ps::DataOptions; not for a job that an earlier release has begun
   std::size_t resumed_classes = 0; ///< of the checkpoint
   std::string memory = "auto";
-  std::optional<std::uint64_t> memory_limit; ///< of the rows of all ranks of a machine; nothing: by what is available
+  std::optional<std::uint64_t> memory_limit; ///< of all ranks of a host; nothing: what the host allows
+  std::uint64_t row_bytes = 0;               ///< as ps::DataOptions::memory_limit
 
   std::string parallel, schedule = "1f1b", method = "fedavg";
   ps::ParallelOptions spread; ///< becomes training.parallel where it is asked for
@@ -64,7 +65,7 @@ struct PstrainOptions : ps::detail::TrainingSettings {
   std::string output, metrics, predict, from;
   std::shared_ptr<const ps::detail::SavedModel> saved; ///< the model of `from`
   MonitorOptions monitor;
-  bool progress = false, quiet = false;
+  bool dry_run = false, progress = false, quiet = false;
 
   std::set<std::string> given; ///< names of the options that the command line has, be it with their defaults
 

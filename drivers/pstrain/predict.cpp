@@ -13,11 +13,15 @@
 #include <nlohmann/json.hpp>
 
 #include "core/files/atomic_file.hpp"
+#include "core/files/temporary_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/metrics.hpp"
+#include "core/run/runtime.hpp"
 #include "core/run/status.hpp"
 #include "data.hpp"
+#include "data/block_store.hpp"
+#include "memory_plan.hpp"
 #include "prediction_output.hpp"
 #include "ps/training/model_file.hpp"
 #include "report.hpp"
@@ -48,14 +52,19 @@ class PredictionLines final : public PredictionOutput<T> {
     on_first_rank([&] { file_.emplace(path); });
   }
 
-  void append(std::span<const T> predictions) override {
-    std::string lines;
+  [[nodiscard]] tables::Piece encode(std::span<const T> predictions,
+                                     std::span<const tables::Cell> /*carried*/) override {
+    lines_.clear();
     for (std::size_t begin = 0; begin < predictions.size(); begin += outputs_) {
       const std::span<const T> row = predictions.subspan(begin, outputs_);
-      if (!classes_.empty()) lines += classes_[most_probable(row)];
-      fmt::format_to(std::back_inserter(lines), "{}\n", fmt::join(row, " "));
+      if (!classes_.empty()) lines_ += classes_[most_probable(row)];
+      fmt::format_to(std::back_inserter(lines_), "{}\n", fmt::join(row, " "));
     }
-    const std::vector<char> of_all = core::gather_varying<char>(comm_, lines, 0);
+    return {lines_};
+  }
+
+  void append(const tables::Piece& piece) override {
+    const std::vector<char> of_all = core::gather_varying<char>(comm_, piece.bytes, 0);
     on_first_rank([&] { file_.value().write({of_all.data(), of_all.size()}); });
   }
 
@@ -73,7 +82,38 @@ class PredictionLines final : public PredictionOutput<T> {
   const core::Communicator& comm_;
   std::size_t outputs_;
   std::vector<std::string> classes_; // as they begin a line; none for a regression
+  std::string lines_;
   std::optional<core::AtomicFile> file_;
+};
+
+/// The pieces of a round, which wait until the lower ranks have written theirs.
+class WaitingPieces {
+ public:
+  /// Local.
+  void add(const tables::Piece& piece) {
+    pieces_.emplace_back(store_.put(std::as_bytes(std::span(piece.bytes))), piece.summary);
+  }
+
+  /// A rank's first piece is appended together with the last one of the rank before it. Collective.
+  template <class T>
+  void append_to(const core::Communicator& comm, PredictionOutput<T>& output) {
+    const std::size_t further = std::max<std::size_t>(pieces_.size(), 1) - 1;
+    const std::size_t first = core::exclusive_scan_sum(comm, further);
+    const std::size_t last = core::all_reduce_value(comm, further, core::Reduce::sum);
+    for (std::size_t turn = 0; turn <= last; ++turn) {
+      output.append(core::agree(comm, [&] {
+        if (turn < first || turn - first >= pieces_.size()) return tables::Piece();
+        store_.take(pieces_[turn - first].first, bytes_);
+        return tables::Piece{bytes_, std::move(pieces_[turn - first].second)};
+      }));
+    }
+    pieces_.clear();
+  }
+
+ private:
+  ps::BlockStore store_;
+  std::vector<std::pair<std::size_t, std::string>> pieces_; // the number in the store, and the summary
+  std::string bytes_;
 };
 
 /// Predicts rounds of rows, and judges the model by those that have labels. Functions are collective.
@@ -133,19 +173,19 @@ void predict_with(const core::Communicator& comm, const PstrainOptions& o, const
   source.unknown_labels = source.empty_shares = source.skips_new_features = true;
   source.columns = stored.columns;
   source.pixel_max = o.pixel_max;
-  source.memory_limit = std::max<std::uint64_t>(1, memory_for_rows(comm, o));
+  source.memory_limit = memory_for_rows(o);
 
   std::unique_ptr<ps::SparseModel<T>> sparse;
   std::unique_ptr<ps::Model<T>> dense;
   std::vector<T> parameters;
   core::agree(comm, [&] {
-    if (stored.is_sparse) {
+    if (stored.is_sparse)
       sparse = ps::make_sparse_model<T>(options);
-    } else {
+    else
       dense = ps::make_model<T>(options);
-      parameters = ps::read_model_parameters<T>(o.predict, *dense);
-    }
   });
+  make_room_for_prediction<T>(comm, o, stored, sparse ? *sparse : *dense);
+  if (dense) parameters = core::agree(comm, [&] { return ps::read_model_parameters<T>(o.predict, *dense); });
   const auto table = sparse ? ps::read_sparse_model<T>(comm, o.predict, sparse->width()) : nullptr;
   const auto model = sparse ? ps::TrainedModel<T>(*sparse, *table) : ps::TrainedModel<T>(*dense, parameters);
 
@@ -155,14 +195,23 @@ void predict_with(const core::Communicator& comm, const PstrainOptions& o, const
       names_table(o.output) ? open_prediction_table<T>(comm, o, stored, outputs, source, sink)
                             : std::make_unique<PredictionLines<T>>(comm, o.output, stored, outputs);
   Predictor<T> predictor(model, options);
-  sink.take = [&](const ps::Examples<T>& rows, std::size_t first, std::size_t count, bool has_labels) {
-    output->append(predictor.predict(rows, first, count, has_labels));
+  WaitingPieces pieces;
+  sink.take = [&](const ps::Examples<T>& rows, std::size_t first, std::size_t count, bool has_labels,
+                  std::span<const tables::Cell> carried) {
+    const std::span<const T> predictions = predictor.predict(rows, first, count, has_labels);
+    core::agree(comm, [&] {
+      if (count != 0) pieces.add(output->encode(predictions, carried));
+    });
   };
+  sink.end_round = [&] { pieces.append_to(comm, *output); };
+  sink.bytes_of_result = (outputs + 1) * sizeof(double);
   const ps::Dataset<T> data = ps::stream_dataset<T>(comm, source, sink);
   tables::report(comm, o.data, data.plan, !o.strict);
+  core::confirm_temporary_files(comm);
   output->commit();
 
   const Quality quality = data.labels_known ? predictor.quality(comm) : Quality();
+  const std::vector<std::uint64_t> peaks = core::all_gather<std::uint64_t>(comm, core::peak_resident_bytes());
   core::agree(comm, [&] {
     if (comm.rank() != 0 || o.metrics.empty()) return;
     core::write_json(o.metrics, {{"model", options.kind},
@@ -171,6 +220,7 @@ void predict_with(const core::Communicator& comm, const PstrainOptions& o, const
                                  {"accuracy", quality.accuracy},
                                  {"auc", quality.auc},
                                  {"rmse", quality.rmse},
+                                 {"peak_rss_bytes_by_rank", peaks},
                                  {"stamp", core::build_stamp()}});
   });
   say(comm, o,

@@ -9,10 +9,11 @@
 #include "data/row_stream.hpp"
 #include "options.hpp"
 #include "ps/training/model_file.hpp"
+#include "tables/output.hpp"
 
 namespace drivers {
 
-/// Functions are collective.
+/// Functions are collective unless marked.
 template <class T>
 class PredictionOutput {
  public:
@@ -21,8 +22,10 @@ class PredictionOutput {
   PredictionOutput(const PredictionOutput&) = delete;
   PredictionOutput& operator=(const PredictionOutput&) = delete;
 
-  /// Those of this rank's next rows, which follow the rows of the lower ranks.
-  virtual void append(std::span<const T> predictions) = 0;
+  /// Of at least one row. Valid until the next call. Local.
+  [[nodiscard]] virtual tables::Piece encode(std::span<const T> predictions, std::span<const tables::Cell> carried) = 0;
+  /// This rank's piece, which may be empty, follows those of the lower ranks.
+  virtual void append(const tables::Piece& piece) = 0;
   virtual void commit() = 0;
 };
 

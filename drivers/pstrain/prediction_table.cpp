@@ -1,6 +1,5 @@
 // Predictions as a table. Each rank encodes the rows that it has read.
 #include <algorithm>
-#include <deque>
 #include <iterator>
 #include <memory>
 #include <optional>
@@ -21,24 +20,13 @@ namespace {
 
 using tables::Cell;
 
-/// Cells of the input that outlive their batch.
-struct CarriedCells {
-  void add(const Cell& cell) {
-    std::string scratch;
-    const bool is_borrowed = cell.is_text() || cell.kind == Cell::Kind::vector;
-    cells.push_back(is_borrowed ? Cell::of_text(texts.emplace_back(text_of(cell, scratch))) : cell);
-  }
-  std::vector<Cell> cells;
-  std::deque<std::string> texts;
-};
-
 /// The id, if there is one, and those that are asked for. Local.
 std::vector<std::size_t> carried_columns(const tables::Table& table, const PstrainOptions& o) {
   std::vector<std::size_t> columns;
   if (const std::optional<std::size_t> id = table.find("id")) columns.push_back(*id);
+  std::set<std::size_t> known(columns.begin(), columns.end());
   for (const std::string& name : names_of_columns(o.carry))
-    if (const std::size_t column = table.position_of(name); !std::ranges::contains(columns, column))
-      columns.push_back(column);
+    if (const std::size_t column = table.position_of(name); known.insert(column).second) columns.push_back(column);
   return columns;
 }
 
@@ -86,7 +74,6 @@ std::vector<tables::Column> typed(const core::Communicator& comm, const tables::
   return columns;
 }
 
-/// Functions are collective.
 template <class T>
 class PredictionTable final : public PredictionOutput<T> {
  public:
@@ -117,27 +104,18 @@ class PredictionTable final : public PredictionOutput<T> {
     output_ = std::make_unique<tables::Output>(comm, path, *encoder_);
   }
 
-  /// The carried cells of the next row. Local.
-  void carry(std::span<const Cell> cells) {
-    for (const Cell& cell : cells) carried_.add(cell);
+  [[nodiscard]] tables::Piece encode(std::span<const T> predictions, std::span<const Cell> carried) override {
+    const std::size_t rows = predictions.size() / outputs_;
+    std::vector<Cell> cells;
+    cells.reserve(rows * (carried_columns_ + 1 + classes_.size()));
+    for (std::size_t r = 0; r < rows; ++r) {
+      std::ranges::copy(carried.subspan(r * carried_columns_, carried_columns_), std::back_inserter(cells));
+      add_cells(predictions.subspan(r * outputs_, outputs_), cells);
+    }
+    return encoder_->encode(cells);
   }
 
-  void append(std::span<const T> predictions) override {
-    core::agree(comm_, [&] {
-      const std::size_t rows = predictions.size() / outputs_;
-      std::vector<Cell> cells;
-      for (std::size_t r = 0; r < rows; ++r) {
-        std::ranges::copy(std::span(carried_.cells).subspan(r * carried_columns_, carried_columns_),
-                          std::back_inserter(cells));
-        add_cells(predictions.subspan(r * outputs_, outputs_), cells);
-      }
-      pieces_.clear();
-      if (rows != 0) pieces_.push_back(encoder_->encode(cells));
-      carried_ = {};
-    });
-    output_->append(pieces_);
-  }
-
+  void append(const tables::Piece& piece) override { output_->append({&piece, piece.bytes.empty() ? 0U : 1U}); }
   void commit() override { output_->commit(); }
 
  private:
@@ -152,11 +130,9 @@ class PredictionTable final : public PredictionOutput<T> {
 
   const core::Communicator& comm_;
   std::size_t carried_columns_, outputs_;
-  CarriedCells carried_;             // of this round
   std::vector<std::string> classes_; // none for a regression
   std::unique_ptr<tables::ColumnarEncoder> encoder_;
   std::unique_ptr<tables::Output> output_;
-  std::vector<tables::Piece> pieces_;
 };
 
 } // namespace
@@ -181,9 +157,7 @@ std::unique_ptr<PredictionOutput<T>> open_prediction_table(const core::Communica
   } else if (!o.carry.empty()) {
     throw core::InputError(fmt::format("--carry: {} is not a table", o.data));
   }
-  auto table = std::make_unique<PredictionTable<T>>(comm, o.output, std::move(carried), stored, outputs);
-  sink.carry = [table = table.get()](std::span<const Cell> cells) { table->carry(cells); };
-  return table;
+  return std::make_unique<PredictionTable<T>>(comm, o.output, std::move(carried), stored, outputs);
 }
 
 template std::unique_ptr<PredictionOutput<float>> open_prediction_table(const core::Communicator&,

@@ -33,12 +33,12 @@
 #include "core/run/status.hpp"
 #include "core/run/stop_request.hpp"
 #include "core/threads/memory.hpp"
-#include "core/threads/memory_limits.hpp"
 #include "data.hpp"
 #include "from_model.hpp"
 #include "inspect.hpp"
 #include "judgement.hpp"
 #include "many_categories.hpp"
+#include "memory_plan.hpp"
 #include "models/saved_models/stored_evidence.hpp"
 #include "predict.hpp"
 #include "ps/error.hpp"
@@ -55,8 +55,8 @@ using drivers::Data, drivers::PstrainOptions, drivers::say;
 
 constexpr const char* kAdviceForKeys = "--hash-bits bounds the number of keys, and ranks on more hosts share them";
 constexpr const char* kAdviceForPasses =
-    "--epochs 1 needs a quarter of the memory for each key, --hash-bits bounds their number, --memory-limit keeps the "
-    "rows on disk, and ranks on more hosts share both";
+    "--epochs 1 needs a quarter of the memory for each key, --hash-bits bounds their number, and ranks on more hosts "
+    "share them";
 
 /// For the live view. A sparse model has 0 `parameters`.
 nlohmann::json facts_of(const PstrainOptions& o, const std::string& data, std::size_t parameters) {
@@ -99,26 +99,30 @@ class Training {
     std::optional<core::StatusReporter> reporter; // where the loss is known
     if (o_.monitor.port) open_view(comm, roles);
     if (job_.is_recovering() && o_.saved) read_model_again(comm);
-    const Data<T> data = load_and_choose_defaults(comm, roles, reporter);
+    Data<T> data = load_and_choose_defaults(comm, roles, reporter);
     fingerprint_.reset();
-    if (o_.saved &&
+    const auto model = core::agree(comm, [&]() -> std::unique_ptr<ps::Model<T>> {
+      if (o_.sparse_model) return ps::make_sparse_model<T>(o_.model_options(data.train.shape));
+      return ps::make_model<T>(o_.model_options(data.train.shape));
+    });
+    most_bytes_ = drivers::make_room_for_training(comm, o_, roles, *model, data);
+    if (o_.saved && !o_.dry_run &&
         drivers::has_replaced_model(comm, o_, fingerprint_text(comm, roles, data.train), job_.is_recovering())) {
       say(comm, o_, o_.output + " has learnt these rows already, and stays as it is");
       drivers::restore_metrics(comm, o_, command_line_);
       if (!o_.checkpoints.directory.empty()) ps::TrainingCheckpoints(o_.checkpoints, {}).complete(comm);
       return;
     }
-    const auto model = core::agree(comm, [&]() -> std::unique_ptr<ps::Model<T>> {
-      if (o_.sparse_model) return ps::make_sparse_model<T>(o_.model_options(data.train.shape));
-      return ps::make_model<T>(o_.model_options(data.train.shape));
-    });
-    if (o_.saved)
+    if (o_.saved && !o_.dry_run)
       o_.training.earlier = core::agree(
           comm, [&] { return o_.saved->continue_in(*model, o_.model_options(data.train.shape), data.train.columns); });
     o_.training.keeps_evidence = !o_.output.empty() && !o_.adds_noise();
     plan(comm, roles, data.train, data.summary, model->parameter_count());
-    if (data.streamed && !job_.is_recovering())
-      say(comm, o_, "the rows do not fit into memory, and are streamed from disk");
+    if (!job_.is_recovering())
+      say(comm, o_,
+          fmt::format("memory: at most {} on a host{}", core::bytes_text(most_bytes_),
+                      data.streamed ? "; the rows do not fit into memory, and are streamed from disk" : ""));
+    if (o_.dry_run) return;
     prepare_for_failures(comm, roles, data.train);
 
     core::StatusPlan length;
@@ -161,7 +165,7 @@ class Training {
       o_.prepares = data.train.prepared;
       o_.observations = data.train.observations;
       if (const auto before = std::exchange(choice, choose()); before != choice) continue;
-      drivers::load_test<T>(comm, o_, roles, data);
+      if (data.train.volume.lacking_bytes == 0) drivers::load_test<T>(comm, o_, roles, data); // else the job is refused
       if (!job_.is_recovering()) tables::report(comm, o_.data, data.train.plan, !o_.strict);
       if (!job_.is_recovering() && data.test) tables::report(comm, o_.test, data.test->plan, !o_.strict);
       if (!job_.is_recovering()) drivers::warn_of_many_categories(comm, o_, data);
@@ -197,11 +201,6 @@ class Training {
 
   void plan(const core::Communicator& comm, const ps::Roles& roles, const ps::Dataset<T>& data,
             const ps::DataSummary& summary, std::size_t parameters) {
-    // The least that there is of it: what has been learnt, and parameters and gradient of each worker.
-    const bool has_copies = !o_.training.sparse_table && !o_.training.parallel && !o_.federated;
-    const std::size_t copies = 1 + (has_copies ? 2 * roles.workers_of(comm.rank()).size() : 0);
-    core::require_available(comm, copies * parameters * sizeof(T),
-                            fmt::format("{} with {} parameters", o_.model, parameters));
     if (view_)
       view_->data_are_there(facts_of(o_, data.description, parameters), roles, o_.training.gradients,
                             has_known_length(o_));
@@ -302,6 +301,7 @@ class Training {
       if (data.train.rows) document["input"] = jobs::input_report(data.train.plan, data.train.rows);
       judgement.add_to(document);
       document["streamed"] = data.streamed;
+      document["estimated_peak_bytes"] = most_bytes_;
       document["recoveries"] = job_.recoveries();
       if (o_.saved && evidence != nullptr) document[drivers::kRowsChecksumKey] = evidence->history.last_rows;
       core::write_json(o_.metrics, document);
@@ -335,7 +335,8 @@ class Training {
   std::optional<core::StopRequest> stop_request_;
   std::optional<drivers::TrainingView> view_;
   std::optional<std::uint64_t> fingerprint_;
-  nlohmann::json identity_; // of the attempt before
+  std::uint64_t most_bytes_ = 0; // of a host in this attempt
+  nlohmann::json identity_;      // of the attempt before
   std::optional<ps::TrainingCheckpoints> checkpoints_;
 };
 
@@ -373,6 +374,7 @@ core::ExitCode run(core::Session& session, int argc, char** argv) {
         living, {{"--data", options->data}, {"--test", options->test}, {"--topology", options->training.topology}});
     drivers::take_over_from_checkpoint(living, *options);
     drivers::take_over_from_first_launch(living, *options);
+    drivers::limit_memory(living, *options);
   });
   if (!options) return core::ExitCode::success;
   drivers::take_standard_input(world, options->data);

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "core/detail/threads/memory_budget.hpp"
 #include "core/error.hpp"
 #include "core/files/file_system.hpp"
 #include "data/byte_source.hpp"
@@ -207,7 +208,8 @@ Part<T> read_idx(const std::string& path, const DataOptions& options, const Work
   std::size_t expected = std::min(kReserveAtMost, (part.rows / rows.workers() + 1) * part.features);
   if (options.memory_limit != 0)
     expected = std::min<std::uint64_t>(expected, options.memory_limit / 2 / sizeof(T) / rows.shares());
-  for (Examples<T>& share : part.shares) share.dense.reserve(expected);
+  if (core::detail::has_room(expected * sizeof(T) * rows.shares()))
+    for (Examples<T>& share : part.shares) share.dense.reserve(expected);
   std::vector<unsigned char> row(images.row_bytes());
   unsigned char greatest = 0;
   for (std::size_t r = 0; r < images.rows(); ++r) {

@@ -117,6 +117,9 @@ Dataset<T> load_by_label(const core::Communicator& comm, const DataOptions& opti
       classes[r] = static_cast<std::size_t>(builder.range(all, r, 1).labels[0]);
     data.shares = copy_shares<T>(all, split_by_label(classes, workers, options.alpha, options.seed), my_workers,
                                  whole.memory_limit);
+    std::size_t rows = 0;
+    for (const Examples<T>& share : data.shares) rows += share.rows;
+    data.volume.entries = std::min(data.volume.entries, static_cast<double>(rows) * data.volume.longest_row);
   });
   return data;
 }

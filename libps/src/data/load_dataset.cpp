@@ -165,6 +165,7 @@ Dataset<T> read_dataset(const core::Communicator& comm, const DataOptions& optio
   data.shape.features = options.features != 0 ? options.features : agreed(comm, part.features);
   if (options.continues) data.shape.features = std::max(data.shape.features, options.continues->features);
   if (part.columns.one_hot) data.shape.features = one_hot_width(part.columns);
+  data.shape.features += part.lacking_inputs;
   data.shape.image_rows = agreed(comm, part.image_rows);
   data.shape.image_columns = agreed(comm, part.image_columns);
   data.shape.channels = agreed(comm, part.channels);
@@ -187,7 +188,14 @@ Dataset<T> read_dataset(const core::Communicator& comm, const DataOptions& optio
   const int reader = core::all_reduce_value(comm, part.name.empty() ? 0 : comm.rank(), core::Reduce::max);
   data.description = describe(core::broadcast_string(comm, part.name, reader), data.shape, sparse,
                               part.columns.hashed && !part.columns.one_hot);
-  data.columns = part.columns;
+  data.volume = part.spiller.volume(comm);
+  data.volume.lacking_bytes = part.lacking_bytes;
+  if (sparse && !part.columns.hashed &&
+      !part.columns.centres.empty()) { // a centred feature is in most rows, and now in all
+    data.volume.entries *= 2;
+    data.volume.longest_row = std::max(data.volume.longest_row, static_cast<double>(part.columns.centres.size()));
+  }
+  data.columns = std::move(part.columns);
   data.plan = std::move(part.plan);
   data.rows = part.counts;
   data.labels_known = agreed(comm, part.labels.unknown ? 1 : 0) == 0;
@@ -221,7 +229,8 @@ Dataset<T> stream_dataset(const core::Communicator& comm, const DataOptions& opt
   const std::size_t most = core::all_reduce_value(comm, loaded.rows, core::Reduce::max);
   for (std::size_t done = 0; done < most; done += kBlockRows) {
     const std::size_t first = std::min(done, loaded.rows);
-    sink.take(loaded, first, std::min(kBlockRows, loaded.rows - first), data.labels_known);
+    sink.take(loaded, first, std::min(kBlockRows, loaded.rows - first), data.labels_known, {});
+    sink.end_round();
   }
   data.shares.clear();
   return data;

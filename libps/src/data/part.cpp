@@ -99,13 +99,17 @@ bool name_two_classes(const core::Communicator& comm, const std::string& path, P
 } // namespace
 
 NumberedClasses::NumberedClasses(const std::vector<std::string>& names) {
-  for (const std::string& name : names) labels_.push_back(real_in(tables::Cell::of_text(name)).value_or(std::nan("")));
-  if (std::ranges::any_of(labels_, [](double label) { return std::isnan(label); })) labels_.clear();
+  for (const std::string& name : names) {
+    const double label = real_in(tables::Cell::of_text(name)).value_or(std::nan(""));
+    labels_.emplace_back(label, static_cast<double>(labels_.size()));
+  }
+  if (std::ranges::any_of(labels_, [](const auto& known) { return std::isnan(known.first); })) labels_.clear();
+  std::ranges::sort(labels_);
 }
 
 std::optional<double> NumberedClasses::class_of(double label) const {
-  const auto found = std::ranges::find(labels_, label);
-  return found != labels_.end() ? std::optional(static_cast<double>(found - labels_.begin())) : std::nullopt;
+  const auto found = std::ranges::lower_bound(labels_, label, {}, &std::pair<double, double>::first);
+  return found != labels_.end() && found->first == label ? std::optional(found->second) : std::nullopt;
 }
 
 double clamp_label(double label, const DataOptions& options, LabelRange& range) {

@@ -39,7 +39,7 @@ class NumberedClasses {
   [[nodiscard]] std::optional<double> class_of(double label) const;
 
  private:
-  std::vector<double> labels_;
+  std::vector<std::pair<double, double>> labels_; // ascending, each with its class
 };
 
 template <class T>
@@ -61,6 +61,8 @@ struct Part {
   std::optional<double> observations{}; ///< of rows with weights
   const RowSink<T>* sink = nullptr;     ///< gets the rows of text and tables, instead of the shares
   bool can_be_prepared = false;
+  double lacking_bytes = 0;       ///< as in DataVolume
+  std::size_t lacking_inputs = 0; ///< that these categories would add to a dense model
   tables::Plan plan;
   std::optional<tables::RowCounts> counts;
 };

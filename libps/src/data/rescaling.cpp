@@ -1,5 +1,8 @@
 #include "data/rescaling.hpp"
 
+#include <algorithm>
+#include <utility>
+
 #include "data/columns/hashed_columns.hpp"
 
 namespace ps {
@@ -37,6 +40,10 @@ void Rescaling::store_zeros_of_centred(Examples<T>& rows, std::size_t first) con
   const std::size_t begin = rows.row_begin[first];
   std::vector<std::uint64_t> keys;
   std::vector<T> values;
+  const auto is_plain = [&](std::uint64_t key) { return key >= centres_.size() || centres_[key] == 0; };
+  keys.reserve((rows.row_begin.size() - 1 - first) * centred_.size() +
+               static_cast<std::size_t>(std::ranges::count_if(std::span(rows.keys).subspan(begin), is_plain)));
+  values.reserve(keys.capacity());
   for (std::size_t r = first, e = begin; r + 1 < rows.row_begin.size(); ++r) {
     const std::size_t end = rows.row_begin[r + 1];
     for (auto wanted = centred_.begin(); e < end || wanted != centred_.end();) {
@@ -46,6 +53,11 @@ void Rescaling::store_zeros_of_centred(Examples<T>& rows, std::size_t first) con
       if (wanted != centred_.end() && *wanted == keys.back()) ++wanted;
     }
     rows.row_begin[r + 1] = begin + keys.size();
+  }
+  if (begin == 0) {
+    rows.keys = std::move(keys);
+    rows.values = std::move(values);
+    return;
   }
   rows.keys.resize(begin);
   rows.keys.insert(rows.keys.end(), keys.begin(), keys.end());

@@ -6,8 +6,10 @@
 #include <array>
 #include <numeric>
 #include <span>
+#include <utility>
 
 #include "core/detail/threads/huge_vector.hpp"
+#include "core/detail/threads/memory_budget.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "tables/table.hpp"
@@ -15,12 +17,16 @@
 namespace ps {
 namespace {
 
+/// More than a round of plain text gives, as a rule.
+constexpr std::size_t kBytesOfParsedRows = std::size_t{4} << 20;
+
 /// A row travels as these words, its keys, its label, its weight and its values.
 enum HeadWord : std::size_t { kWorkerWord, kValuesWord, kOnlyOnesWord, kHeadWords };
 
 template <class Number>
 void make_room(std::vector<Number>& numbers, std::size_t count) {
   if (count <= numbers.capacity()) return;
+  const core::detail::OnlyReserving unwritten; // RowSpiller sees to the room for the copy
   std::vector<Number> grown = core::reserved_on_huge_pages<Number>(count);
   grown.assign(numbers.begin(), numbers.end());
   numbers.swap(grown);
@@ -50,7 +56,8 @@ RowDealer<T>::RowDealer(const core::Communicator& comm, const DataOptions& optio
       rows_(rows),
       part_(part),
       weights_(part.columns.weight.empty() ? 0 : 1),
-      ranks_(rows.workers()) {
+      ranks_(rows.workers()),
+      arrived_(static_cast<std::size_t>(comm.size())) {
   std::vector<std::array<std::size_t, 2>> mine;
   for (std::size_t worker = 0; worker < rows.workers(); ++worker)
     if (rows.share_of_worker(worker) != WorkerRows::kNotMine)
@@ -64,8 +71,25 @@ RowDealer<T>::RowDealer(const core::Communicator& comm, const DataOptions& optio
 
 template <class T>
 Examples<T>& RowDealer<T>::next_row() {
-  if (options_.max_rows != 0 && part_.rows + parsed_.rows == options_.max_rows) throw tables::Enough();
+  if (options_.max_rows != 0 && part_.rows + rows_aside_ + parsed_.rows == options_.max_rows) throw tables::Enough();
+  std::size_t bytes = part_.sink != nullptr ? parsed_.rows * part_.sink->bytes_of_result : 0;
+  for_each_array([&](const auto& array) { bytes += std::span(array).size_bytes(); });
+  if (bytes < kBytesOfParsedRows) return parsed_;
+  if (comm_.size() == 1)
+    (void)end_round(); // no rank's rows can come before these
+  else
+    set_aside();
   return parsed_;
+}
+
+template <class T>
+void RowDealer<T>::carry(std::span<const tables::Cell> cells) {
+  std::string scratch;
+  for (const tables::Cell& cell : cells) {
+    const bool is_borrowed = cell.is_text() || cell.kind == tables::Cell::Kind::vector;
+    carried_.push_back(is_borrowed ? tables::Cell::of_text(text_of(cell, scratch)) : cell);
+    if (is_borrowed) carried_texts_ += carried_.back().text(); // hand_to_sink() points the cell there
+  }
 }
 
 template <class T>
@@ -115,12 +139,46 @@ void RowDealer<T>::unpack_row(const std::uint64_t* words) {
 }
 
 template <class T>
-void RowDealer<T>::forget_parsed_rows() {
-  parsed_.rows = 0;
-  parsed_.row_begin.resize(parsed_.is_sparse() ? 1 : 0);
-  parsed_.keys.clear();
+void RowDealer<T>::unpack_rows(std::span<const std::uint64_t> words) {
+  for (std::size_t at = 0; at < words.size(); at += words_of(words[at + kValuesWord], words[at + kOnlyOnesWord] != 0))
+    unpack_row(&words[at]);
+}
+
+template <class T>
+template <class Visit>
+void RowDealer<T>::for_each_array(const Visit& visit) {
   for (std::vector<T>* const numbers : {&parsed_.dense, &parsed_.values, &parsed_.labels, &parsed_.weights})
-    numbers->clear();
+    visit(*numbers);
+  visit(parsed_.row_begin);
+  visit(parsed_.keys);
+  visit(carried_);
+  visit(carried_texts_);
+}
+
+template <class T>
+void RowDealer<T>::forget_parsed_rows() {
+  const bool is_sparse = parsed_.is_sparse();
+  for_each_array([](auto& array) { array.clear(); });
+  parsed_.rows = 0;
+  parsed_.row_begin.resize(is_sparse ? 1 : 0);
+}
+
+template <class T>
+void RowDealer<T>::set_aside() {
+  for_each_array([&](const auto& array) { aside_.push_back(store_.put(std::as_bytes(std::span(array)))); });
+  ++blocks_aside_;
+  rows_aside_ += parsed_.rows;
+  forget_parsed_rows();
+}
+
+template <class T>
+void RowDealer<T>::take_back() {
+  for_each_array([&](auto& array) { store_.take(aside_[arrays_taken_back_++], array); });
+  parsed_.rows = parsed_.labels.size();
+  rows_aside_ -= parsed_.rows;
+  if (--blocks_aside_ != 0) return;
+  aside_.clear();
+  arrays_taken_back_ = 0;
 }
 
 template <class T>
@@ -128,24 +186,49 @@ void RowDealer<T>::hand_to_sink() {
   core::agree(comm_, [&] {
     parsed_.features = options_.features;
     rescaling_.apply(parsed_, 0);
+    const char* letters = carried_texts_.data();
+    for (tables::Cell& cell : carried_)
+      if (cell.is_text()) cell.letters = std::exchange(letters, letters + cell.size);
     if (options_.labels == LabelKind::real) return;
     for (T& label : parsed_.labels) label = std::max(label, T{0}); // settle_labels() finds out if -1 was a class
   });
-  part_.sink->take(parsed_, 0, parsed_.rows, !part_.labels.unknown);
+  part_.sink->take(parsed_, 0, parsed_.rows, !part_.labels.unknown, carried_);
   forget_parsed_rows();
 }
 
 template <class T>
 bool RowDealer<T>::end_round() {
-  const std::vector<std::size_t> parsed = core::all_gather(comm_, parsed_.rows);
-  const std::size_t first = std::accumulate(parsed.begin(), parsed.begin() + comm_.rank(), part_.rows);
-  part_.rows += std::reduce(parsed.begin(), parsed.end());
-  if (part_.sink != nullptr) {
-    hand_to_sink();
-    return true;
+  struct Piece {
+    std::size_t rows, blocks;
+  };
+  const bool has_blocks = blocks_aside_ != 0;
+  const std::vector<Piece> pieces = core::all_gather(comm_, Piece{rows_aside_ + parsed_.rows, blocks_aside_ + 1});
+  std::size_t first = 0;
+  for (int rank = 0; rank < comm_.size(); ++rank) {
+    if (rank == comm_.rank()) first = part_.rows;
+    part_.rows += pieces[static_cast<std::size_t>(rank)].rows;
   }
+  const std::size_t turns = std::ranges::max(pieces, {}, &Piece::blocks).blocks;
+  for (std::size_t turn = 0; turn < turns; ++turn) {
+    if (turns > 1) {
+      core::agree(comm_, [&] {
+        if (turn == 0 && has_blocks) set_aside();
+        if (blocks_aside_ != 0) take_back();
+      });
+    }
+    if (part_.sink != nullptr)
+      hand_to_sink();
+    else
+      deal(std::exchange(first, first + parsed_.rows), turn + 1 == turns);
+  }
+  if (part_.sink != nullptr) part_.sink->end_round();
+  return options_.max_rows == 0 || part_.rows < options_.max_rows;
+}
+
+template <class T>
+void RowDealer<T>::deal(std::size_t first, bool ends_round) {
   has_only_ones_ = options_.omits_ones && parsed_.is_sparse() && are_ones<T>(parsed_.values);
-  std::vector<std::size_t> counts(parsed.size()), next(parsed.size());
+  std::vector<std::size_t> counts(arrived_.size()), next(arrived_.size());
   const auto for_each_copy = [&](const auto& visit) {
     for (std::size_t row = 0, worker = first % ranks_.size(); row < parsed_.rows; ++row) {
       for (const std::size_t rank : ranks_[worker]) visit(row, worker, rank);
@@ -169,11 +252,19 @@ bool RowDealer<T>::end_round() {
   received_.resize(exchange.receive_total);
   core::all_to_all_varying(comm_, sent_.data(), received_.data(), exchange);
   core::agree(comm_, [&] {
-    for (std::size_t at = 0; at < received_.size();
-         at += words_of(received_[at + kValuesWord], received_[at + kOnlyOnesWord] != 0))
-      unpack_row(&received_[at]);
+    for (std::size_t rank = 0; rank < arrived_.size(); ++rank) {
+      const auto rows = std::span(received_).subspan(exchange.receive_offsets[rank], exchange.receive_counts[rank]);
+      if (rank != 0 && !ends_round) {
+        if (!rows.empty()) arrived_[rank].push_back(store_.put(std::as_bytes(rows)));
+        continue;
+      }
+      for (const std::size_t block : std::exchange(arrived_[rank], {})) {
+        store_.take(block, sent_);
+        unpack_rows(sent_);
+      }
+      unpack_rows(rows);
+    }
   });
-  return options_.max_rows == 0 || part_.rows < options_.max_rows;
 }
 
 template <class T>
@@ -182,7 +273,8 @@ void RowDealer<T>::expect(double times) {
   for (Examples<T>& share : part_.shares) {
     const auto entries = static_cast<std::size_t>(times * static_cast<double>(share.keys.size()));
     const std::size_t bytes = entries * part_.shares.size() * (sizeof(std::uint64_t) + sizeof(T));
-    if (share.file || bytes > options_.memory_limit / 2) return; // they will go to a file, or no bound is known
+    const bool is_over_limit = options_.memory_limit != 0 && bytes > options_.memory_limit / 2;
+    if (share.file || is_over_limit || !core::detail::has_room(3 * bytes)) return; // they will go to a file
     make_room(share.keys, entries);
     if (!share.omits_ones()) make_room(share.values, entries);
   }

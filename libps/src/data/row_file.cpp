@@ -7,6 +7,8 @@
 #include <numeric>
 #include <utility>
 
+#include "core/detail/threads/memory_budget.hpp"
+
 namespace ps {
 namespace {
 
@@ -221,19 +223,44 @@ template class RowFile<float>;
 template class RowFile<double>;
 
 template <class T>
+void move_to_disk(std::span<Examples<T>> shares) {
+  for (Examples<T>& share : shares) {
+    if (!share.file) share.file = std::make_shared<RowFile<T>>();
+    share.file->take(share);
+  }
+}
+
+template void move_to_disk(std::span<Examples<float>>);
+template void move_to_disk(std::span<Examples<double>>);
+
+template <class T>
 void RowSpiller<T>::added(std::span<Examples<T>> shares, std::size_t share, std::uint64_t limit) {
-  if (limit == 0) return;
+  constexpr std::uint64_t kBetweenLooks = 4 * kWriteBytes;
   const Examples<T>& rows = shares[share];
   const std::size_t kept = rows.labels.size();
-  bytes_ += (rows.weights.empty() ? 1 : 2) * sizeof(T);
-  if (rows.is_sparse())
-    bytes_ += sizeof(std::size_t) + (rows.keys.size() - rows.row_begin[kept - 1]) * (sizeof(std::uint64_t) + sizeof(T));
-  else
-    bytes_ += rows.dense.size() / kept * sizeof(T);
+  if (!rows.is_sparse() && dense_features_ == 0) dense_features_ = rows.dense.size() / kept;
+  const std::size_t entries = rows.is_sparse() ? rows.keys.size() - rows.row_begin[kept - 1] : dense_features_;
+  entries_ += entries;
+  longest_row_ = std::max<std::uint64_t>(longest_row_, entries);
+  bytes_ += ((rows.weights.empty() ? 1 : 2) + entries) * sizeof(T);
+  if (rows.is_sparse()) {
+    keys_.add(std::span(rows.keys).last(entries));
+    bytes_ += (1 + entries) * sizeof(std::uint64_t);
+  }
   limit_ = limit;
   // Once rows are on disk, the others follow while they are in the cache.
-  if (bytes_ > std::min<std::uint64_t>(limit / 2, has_spilled_ ? 2 * kWriteBytes * shares.size() : limit))
-    spill(shares);
+  const bool follows = has_spilled_ && bytes_ > 2 * kWriteBytes * std::min<std::size_t>(shares.size(), 8);
+  if (follows || (limit != 0 && bytes_ > limit / 2)) return spill(shares);
+  if (has_spilled_ || bytes_ < next_look_) return;
+  next_look_ = bytes_ + kBetweenLooks;
+  if (bytes_ >= kBetweenLooks) make_room(shares, 2 * next_look_);
+}
+
+template <class T>
+bool RowSpiller<T>::make_room(std::span<Examples<T>> shares, std::uint64_t bytes) {
+  if (core::detail::make_room(bytes)) return true;
+  if (core::detail::is_short_of_memory()) spill(shares); // else there is no disk
+  return core::detail::has_room(bytes);
 }
 
 template <class T>
@@ -242,11 +269,19 @@ void RowSpiller<T>::finish(std::span<Examples<T>> shares) {
 }
 
 template <class T>
+DataVolume RowSpiller<T>::volume(const core::Communicator& comm) const {
+  DistinctCount all = keys_;
+  all.add_other_ranks(comm);
+  return {.entries = static_cast<double>(entries_),
+          .longest_row = static_cast<double>(longest_row_),
+          .own_keys = keys_.most() + static_cast<double>(dense_features_),
+          .keys = all.most() + static_cast<double>(core::all_reduce_value(comm, dense_features_, core::Reduce::max))};
+}
+
+template <class T>
 void RowSpiller<T>::spill(std::span<Examples<T>> shares) {
-  for (Examples<T>& share : shares) {
-    if (!share.file) share.file = std::make_shared<RowFile<T>>(limit_ / shares.size());
-    share.file->take(share);
-  }
+  move_to_disk(shares);
+  for (Examples<T>& share : shares) share.file->hold_at_most(limit_ / shares.size());
   bytes_ = 0;
   has_spilled_ = true;
 }

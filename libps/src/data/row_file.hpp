@@ -15,6 +15,7 @@
 
 #include "core/detail/files/scratch_file.hpp"
 #include "core/detail/threads/huge_vector.hpp"
+#include "data/distinct_count.hpp"
 #include "data/rescaling.hpp"
 #include "ps/detail/data/examples.hpp"
 
@@ -24,9 +25,6 @@ namespace ps {
 template <class T>
 class RowFile {
  public:
-  /// hold() keeps at most so many bytes of rows.
-  explicit RowFile(std::uint64_t most_held_bytes) : most_held_bytes_(most_held_bytes) {}
-
   /// Moves the rows that `examples` has in memory to the end of the file.
   void take(Examples<T>& examples);
   /// Appends rows [first, first + count) to the vectors of `into`. Values may be left out as by DataOptions::omits_ones.
@@ -35,6 +33,8 @@ class RowFile {
   void gather(std::span<const std::size_t> rows, Examples<T>& into);
   /// Reads these rows into memory, as far as they fit, in the place of those before.
   void hold(std::span<const detail::RowRun> runs);
+  /// So many bytes fit.
+  void hold_at_most(std::uint64_t bytes) noexcept { most_held_bytes_ = bytes; }
 
   // What is known only when the whole source has been read is applied when rows are read.
   void divide_features_by(T divisor) noexcept { divisor_ = divisor; }
@@ -67,7 +67,7 @@ class RowFile {
   std::optional<T> second_class_;
   Rescaling rescaling_;
 
-  std::uint64_t most_held_bytes_;
+  std::uint64_t most_held_bytes_ = 0;
   std::vector<HeldRun> held_; // ascending
   std::vector<std::uint64_t> held_offsets_, offsets_;
   core::HugeArray<std::byte> held_bytes_;
@@ -77,22 +77,32 @@ class RowFile {
 extern template class RowFile<float>;
 extern template class RowFile<double>;
 
-/// Moves a rank's rows to files, while they are read, once they take half of a limit: vectors that grow take up to
-/// twice their content. Functions are local.
+/// Moves the rows that `shares` have in memory to the ends of their files. Local.
+template <class T>
+void move_to_disk(std::span<Examples<T>> shares);
+
+/// Moves a rank's rows to files, while they are read, once they take half of a limit or a third of the room that the
+/// process has: a vector that grows asks for twice its content. Functions are local unless marked.
 template <class T>
 class RowSpiller {
  public:
   /// A row has been appended to shares[share]. `limit` is in bytes; 0 is none.
   void added(std::span<Examples<T>> shares, std::size_t share, std::uint64_t limit);
+  /// Whether the process has room for so many further bytes, once the rows are on disk if need be.
+  bool make_room(std::span<Examples<T>> shares, std::uint64_t bytes);
   /// If any row is on disk, the rest follows.
   void finish(std::span<Examples<T>> shares);
+  /// Of the rows that were added. Collective.
+  [[nodiscard]] DataVolume volume(const core::Communicator& comm) const;
 
  private:
   void spill(std::span<Examples<T>> shares);
 
   std::uint64_t limit_ = 0;
-  std::uint64_t bytes_ = 0; // in memory
+  std::uint64_t bytes_ = 0, next_look_ = 0; // in memory
   bool has_spilled_ = false;
+  std::uint64_t entries_ = 0, longest_row_ = 0, dense_features_ = 0;
+  DistinctCount keys_{14};
 };
 
 extern template class RowSpiller<float>;

@@ -12,14 +12,18 @@
 
 namespace ps {
 
+/// Its functions are called on all ranks, and may communicate.
 template <class T>
 struct RowSink {
-  /// Gets the rows [first, first + count) of `rows`, which follow those of the lower ranks in the source. Unless
-  /// `has_labels`, the labels of this rank mean nothing. It is called on all ranks, and may communicate.
-  std::function<void(const Examples<T>& rows, std::size_t first, std::size_t count, bool has_labels)> take;
+  /// Gets the rows [first, first + count) of `rows`, with the `carried` cells of each. Unless `has_labels`, the labels of
+  /// this rank mean nothing.
+  std::function<void(const Examples<T>& rows, std::size_t first, std::size_t count, bool has_labels,
+                     std::span<const tables::Cell> carried)>
+      take;
+  /// The rows that a rank has got since the last call follow those of the lower ranks in the source.
+  std::function<void()> end_round;
   std::vector<std::size_t> carried{}; ///< positions of further columns of a table
-  /// Gets their cells for each row before take() gets the row. Local.
-  std::function<void(std::span<const tables::Cell>)> carry{};
+  std::size_t bytes_of_result = 0;    ///< of a row: the larger, the fewer rows take() gets at once
 };
 
 /// Whether load_dataset() would read a table. Collective.

@@ -13,7 +13,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/parse_integer.hpp"
 #include "core/reading/table_record.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
@@ -33,6 +35,7 @@ namespace {
 
 constexpr std::string_view kSeparators = ",;\t";
 constexpr const char* kUsualLabel = "label";
+constexpr double kBytesOfFewCategories = 2 << 20; // these fit into the reserve of any memory limit
 
 using tables::Cell, tables::Content;
 
@@ -110,12 +113,15 @@ class TrainingTable {
         if (weight_) weights.add(parsed.weights.emplace_back(weight));
         rows_with_weight += weight > 0 ? 1U : 0U;
         ++parsed.rows;
-        if (carried != 0) part_.sink->carry({&batch.at(row, first_carried), carried});
+        if (carried != 0) dealer.carry({&batch.at(row, first_carried), carried});
       }
       (void)dealer.next_row(); // what follows enough rows may be wrong
     };
     tables::Scan scan{.columns = elements.columns()};
-    scan.take = [&](int, const tables::Batch& batch) { elements.expand(batch, take); };
+    scan.take = [&](int, const tables::Batch& batch) {
+      elements.expand(batch, take);
+      keep_room_for(encoder.vocabularies());
+    };
     scan.after_round = [&] {
       needs_hashing = core::all_reduce_value(comm_, encoder.needs_hashing() ? 1 : 0, core::Reduce::max) != 0;
       return !needs_hashing && dealer.end_round();
@@ -167,13 +173,39 @@ class TrainingTable {
       part_.plan.warnings.push_back(std::move(warning));
   }
 
+  /// The rows give way first. Then categories are only counted, so that the job learns what it would need. Local.
+  void keep_room_for(std::span<Vocabulary> columns) {
+    double bytes = 0;
+    for (const Vocabulary& column : columns) bytes += column.bytes();
+    if (bytes < kBytesOfFewCategories || part_.spiller.make_room(part_.shares, static_cast<std::uint64_t>(bytes / 2)))
+      return;
+    for (Vocabulary& column : columns) column.save_memory();
+  }
+
+  /// If there is none, Part::lacking_bytes says how much they need.
+  bool make_room_for_lists(std::span<const Vocabulary> columns) {
+    const Vocabulary::Forecast all = Vocabulary::forecast(comm_, columns);
+    const bool fits = core::agree(comm_, [&] {
+      return all.bytes_of_lists < kBytesOfFewCategories ||
+             part_.spiller.make_room(part_.shares, static_cast<std::uint64_t>(all.bytes_of_lists));
+    });
+    if (core::all_reduce_value(comm_, fits && !all.lacks_texts ? 1 : 0, core::Reduce::min) != 0) return true;
+    part_.lacking_bytes = 1.5 * all.bytes_to_collect + all.bytes_of_lists;
+    part_.lacking_inputs = options_.one_hot ? static_cast<std::size_t>(all.texts) : 0;
+    return false;
+  }
+
   void finish_columns(RowEncoder<T>& encoder) {
     TableColumns& columns = part_.columns;
+    const bool has_lists = make_room_for_lists(encoder.vocabularies());
+    if (!has_lists) encoder.vocabularies().clear();
     for (std::string& warning : encoder.finish(comm_, columns)) part_.plan.warnings.push_back(std::move(warning));
-    columns.one_hot = columns.hashed && options_.one_hot;
+    columns.one_hot = columns.hashed && options_.one_hot && has_lists;
+    if (!has_lists) return;
     if (options_.continues) keep_columns_of_model(options_, columns);
+    const std::vector<char> is_category = which_are_categories(columns);
     for (std::size_t c = 0; columns.one_hot && part_.rows != 0 && c < columns.features.size(); ++c) {
-      if (!columns.values.at(c).empty() || std::ranges::count(columns.categories, columns.features[c]) == 0) continue;
+      if (!columns.values.at(c).empty() || is_category[c] == 0) continue;
       table_.refuse(
           fmt::format("column {} has more than {} categories, which only a sparse table can hold; {} leaves it out",
                       in_quotes(columns.features[c]), options_.most_categories, core::option_name("ignore")));
@@ -186,14 +218,14 @@ class TrainingTable {
 
   /// A model cannot gain a column.
   void report_other_columns() {
+    std::set<std::size_t> known;
+    for (const ColumnPlace& feature : features_) known.insert(feature.column);
+    for (const std::string& name : options_.columns.ignored) {
+      if (const std::optional<std::size_t> column = table_.find(name)) known.insert(*column);
+      if (const std::optional<std::size_t> number = core::parse_integer<std::size_t>(name)) known.insert(*number - 1);
+    }
     for (std::size_t i = 0; i < all_.size(); ++i) {
-      const auto is_named = [&](const std::string& name) {
-        return table_.find(name) == i || name == std::to_string(i + 1);
-      };
-      if (i == label_ || i == weight_ || is_frame_index(all_[i]) ||
-          std::ranges::any_of(options_.columns.ignored, is_named) ||
-          std::ranges::count(features_, i, &ColumnPlace::column) != 0)
-        continue;
+      if (i == label_ || i == weight_ || is_frame_index(all_[i]) || known.contains(i)) continue;
       part_.plan.warnings.push_back(
           fmt::format("column {} is left out, as the model has no such feature; {} confirms that",
                       in_quotes(all_[i].name), core::option_name("ignore")));
@@ -325,11 +357,13 @@ class TrainingTable {
       if (may_hash) is_category = std::move(found);
       columns.unifies = options_.tolerant;
     }
+    std::unordered_map<std::size_t, std::size_t> places; // of the features, by column
+    for (std::size_t c = 0; c < features_.size(); ++c) places.emplace(features_[c].column, c);
     for (const std::string& name : std::exchange(columns.categories, {})) {
-      const auto feature = std::ranges::find(features_, table_.position_of(name), &ColumnPlace::column);
-      if (feature == features_.end() || all_[feature->column].holds_vectors || !(may_hash || columns.hashed))
+      const auto feature = places.find(table_.position_of(name));
+      if (feature == places.end() || all_[feature->first].holds_vectors || !(may_hash || columns.hashed))
         table_.refuse(fmt::format("column {} is no feature that can hold categories", in_quotes(name)));
-      is_category[static_cast<std::size_t>(feature - features_.begin())] = 1;
+      is_category[feature->second] = 1;
     }
     for (std::size_t c = 0; c < features_.size(); ++c)
       if (is_category[c] != 0) columns.categories.push_back(columns.features[c]);

@@ -57,6 +57,19 @@ double Network<T>::flops_per_row() const noexcept {
 }
 
 template <class T>
+double Network<T>::scratch_bytes(std::size_t batch) const noexcept {
+  constexpr double kGradients = 3, kSpareRows = 8; // the latter for the layers' own memory
+  double outputs = 0, widest = 0, scratch = 0;
+  for (const Stage& stage : stages_) {
+    outputs += static_cast<double>(stage.layer->outputs());
+    widest = std::max(widest, static_cast<double>(stage.layer->outputs()));
+    scratch += static_cast<double>(stage.layer->scratch());
+  }
+  const auto trained = static_cast<double>(batch), rows = static_cast<double>(std::max(batch, kPieceRows));
+  return (outputs * (rows + kSpareRows) + widest * (kGradients * trained + rows) + scratch) * sizeof(T);
+}
+
+template <class T>
 void Network<T>::initialise(std::span<T> parameters, std::uint64_t seed) const {
   std::fill(parameters.begin(), parameters.end(), T{0});
   std::ranges::copy(first_parameters_, parameters.begin());
@@ -232,9 +245,11 @@ double Network<T>::regularisation(std::span<const T> parameters) const {
 template <class T>
 void Network<T>::add_regularisation(const Stage& stage, std::span<const T> parameters, std::span<T> gradient) const {
   if (l2_ == 0) return;
-  for (std::size_t t = 0; t < tensors_.size(); ++t) {
+  const auto first = std::ranges::lower_bound(tensors_, stage.first, {}, &Tensor::first) - tensors_.begin();
+  for (auto t = static_cast<std::size_t>(first); t < tensors_.size(); ++t) {
     const Tensor& tensor = tensors_[t];
-    if (fan_in_[t] == 0 || tensor.first < stage.first || tensor.first >= stage.first + stage.count) continue;
+    if (tensor.first >= stage.first + stage.count) return;
+    if (fan_in_[t] == 0) continue;
     for (std::size_t i = tensor.first; i < tensor.first + tensor.count; ++i) {
       gradient[i] += static_cast<T>(l2_ * penalty_of(t, i)) * parameters[i];
     }

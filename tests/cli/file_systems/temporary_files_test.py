@@ -110,7 +110,7 @@ class LateWrites(SpillingTest):
         self.expect_failures(f"pregel {CARRIED} {LIMIT} 55M --output out.csv", "overlay", ranks=2)
 
     def test_streamed_training_data(self):
-        self.expect_failures("pstrain logistic --data ../rows.csv --epochs 1 --memory-limit 100K --output out.h5", "nfs overlay")
+        self.expect_failures("pstrain logistic --data ../rows.csv --epochs 1 --row-bytes 75000 --output out.h5", "nfs overlay")
 
     def test_standard_input(self):
         script = self.inputs / "piped.sh"

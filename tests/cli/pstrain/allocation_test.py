@@ -140,7 +140,7 @@ class WholePasses(TableTest):
     def test_bits_and_predictions_hold_wherever_the_rows_are(self):
         job = self.write_clicks(0.5)
         alone = self.pstrain(job)
-        found = self.pstrain(job + " --memory-limit 500K --output m.h5", ranks=2, environment={"SUPERSTEP_WINDOWS": "messages"})
+        found = self.pstrain(job + " --row-bytes 200000 --output m.h5", ranks=2, environment={"SUPERSTEP_WINDOWS": "messages"})
         self.assertEqual((found["streamed"], found["parameters_crc32"]), (True, alone["parameters_crc32"]))
         self.assertAlmostEqual(self.pstrain("--predict m.h5 --data clicks.svm --output p.txt")["loss"], alone["train_loss"])
 

@@ -40,7 +40,7 @@ class Defaults(TableTest):
         for name, rows in ("train", TRAIN), ("test", TEST):
             lines = (f"{2 + 2 * row['flag']} 1:{row['a'] * 1e4} 2:{row['b'] / 100 + 50} 3:{row['c']}\n" for row in rows)
             (self.work / f"{name}.svm").write_text("".join(lines) + "2 1:0 2:50 3:1 9:1\n" * (name == "test"))
-        for more in "", "--memory-limit 50K":
+        for more in "", "--row-bytes 40000":
             found = self.pstrain("logistic --data train.svm --test test.svm --output m.h5 " + more)
             self.assertAlmostEqual(found["test_loss"] / wanted, 1, delta=0.01)
             self.assertIn("classes: '2' ", self.said.out)
@@ -104,7 +104,7 @@ class Defaults(TableTest):
             stopping = wanted["stopping"]
             self.assertLess(2 * stopping["best_step"], stopping["steps"])
             self.assertGreater(stopping["losses"][-1], 1.02 * min(stopping["losses"]))
-            self.assertEqual(self.pstrain(job + "--memory-limit 20K", ranks=3)["parameters_crc32"], wanted["parameters_crc32"])
+            self.assertEqual(self.pstrain(job + "--row-bytes 5000", ranks=3)["parameters_crc32"], wanted["parameters_crc32"])
             job += f"--checkpoint-dir {model[:2]} --checkpoint-every {stopping['best_step'] + 7} "
             self.pstrain(job + f"--inject rank=1,step={stopping['steps'] - 3}", ranks=2, code=KILLED)
             resumed = self.pstrain(job + "--resume", ranks=3)

@@ -120,7 +120,7 @@ class FromModel(TableTest):
         self.write_clicks()
         self.pstrain("logistic --data 0.svm --output first.h5")
         for method, step in ("--optimizer lbfgs", 5), ("--epochs 1", 100):
-            job = f"--from m.h5 --data 1.svm --output m.h5 --workers 3 --memory-limit 100K {method} --checkpoint-every 2"
+            job = f"--from m.h5 --data 1.svm --output m.h5 --workers 3 --row-bytes 25000 {method} --checkpoint-every 2"
             wanted = self.pstrain(f"--from first.h5 --data 1.svm --workers 3 {method}")["parameters_crc32"]
             for in_place in [False] + [True] * has_ulfm():
                 with self.subTest(method=method, in_place=in_place):

@@ -42,7 +42,7 @@ class Large(TableTest):
         lines = (f"{i % 2} {1 + i % 2}:{draw.choice((1, 1, 0.5))} {draw.randrange(9, 2 ** draw.choice((12, 40)))}:1\n" for i in range(30_000))
         (self.work / "rows.svm").write_text("".join(lines))
         for method in "logistic", "logistic --epochs 2", "fm --workers 2":
-            found = [self.pstrain(f"{method} --data rows.svm --memory-limit {limit}") for limit in ("off", "1M", "30K")]
+            found = [self.pstrain(f"{method} --data rows.svm {limit}") for limit in ("", "--row-bytes 800000", "--row-bytes 23000")]
             self.assertEqual([run["streamed"] for run in found], [False, True, True])
             self.assertEqual(len({run["parameters_crc32"] for run in found}), 1, method)
 
@@ -57,7 +57,7 @@ class Large(TableTest):
         ones = sum(labels)
         exact = (ranks_of_ones - ones * (ones - 1) / 2) / ones / (len(labels) - ones)
         without_disk = {"TMPDIR": str(self.work / "absent")}
-        found = [self.pstrain(f"--predict m.h5 --data rows.svm --output {ranks}.txt --memory-limit 10K", ranks=ranks, environment=without_disk)
+        found = [self.pstrain(f"--predict m.h5 --data rows.svm --output {ranks}.txt", ranks=ranks, environment=without_disk)
                  for ranks in (1, 3)]
         self.assertEqual(found[0]["auc"], found[1]["auc"])
         self.assertAlmostEqual(found[0]["auc"], exact, 6)

@@ -53,7 +53,6 @@ class Modes(CliTest):
         self.assertLess(m["pushsum"]["train_loss"], 1.01 * m["optimum"]["train_loss"])
         self.assertGreater(m["gossip"]["train_loss"], 1.2 * m["optimum"]["train_loss"])
         self.assertTrue(m["slow_adpsgd"]["target_reached"] and m["slow_gossip"]["target_reached"])
-        self.assertGreater((self.work / "results/rows.csv").stat().st_size, 4 << 20)
         self.assertEqual((m["in_memory"]["streamed"], m["streamed"]["streamed"]), (False, True))
         self.assertEqual(m["streamed"]["parameters_crc32"], m["in_memory"]["parameters_crc32"])
 

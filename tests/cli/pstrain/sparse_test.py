@@ -72,7 +72,7 @@ class Sparse(CliTest):
         other = ones.splitlines()[0].replace(":1", ":25") + "\n"
         for name, text in {"none": ones, "first": other + ones, "late": ones + other + ones[:ones.index("\n", 9000)]}.items():
             self.write(a_svm=text)
-            for memory in "", "--memory-limit 100K":
+            for memory in "", "--row-bytes 75000":
                 with self.subTest(name, memory=memory):
                     trained = self.train(f"logistic --data a.svm --workers 3 --epochs 1 --output m.h5 {memory}")
                     self.assertEqual(trained["streamed"], bool(memory))
@@ -84,7 +84,7 @@ class Sparse(CliTest):
         metrics = self.train(job, ranks=2)
         self.assertIn("'income'; categories: 'colour', 'shop'", self.said.out)
         self.assertGreater(metrics["test_auc"], 0.88)
-        streamed = self.train(job + " --memory-limit 20K")
+        streamed = self.train(job + " --row-bytes 15000")
         self.assertEqual((streamed["streamed"], streamed["parameters_crc32"]), (True, metrics["parameters_crc32"]))
         self.train("--predict m.h5 --data new.csv --output p.txt")
         pink, teal, red = self.predictions()
@@ -107,7 +107,7 @@ class Sparse(CliTest):
 
     def test_weights(self):
         self.write(a_csv="x,w,label\n" + "1,6,1\n1,2,0\n" * 200, b_csv="x,w,label\n1,-1,1\n")
-        for job in "logistic --learning-rate 0.05", "mlp --learning-rate 0.01", "fm --memory-limit 2K":
+        for job in "logistic --learning-rate 0.05", "mlp --learning-rate 0.01", "fm --row-bytes 1500":
             self.train(job + " --data a.csv --weight w --epochs 60 --output m.h5")
             self.train("--predict m.h5 --data b.csv --output p.txt")
             self.assertAlmostEqual(self.predictions()[0], 0.75, delta=0.03, msg=job)

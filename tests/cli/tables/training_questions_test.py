@@ -19,7 +19,7 @@ MATTERING = ("--label flag", "--ignore x", "--categories z", "--weight z", "--ke
 OTHERS = """help help-all config version data test strict precision memory-limit workers servers table loss-sample loss-every parallel zero
     recompute checkpoint-dir checkpoint-every checkpoint-seconds keep resume elastic checkpoint-memory checkpoint-required on-failure spares
     timeout replicas evict backup coding verify verify-every inject straggler gradient-seconds straggler-mode output metrics predict
-    progress quiet monitor monitor-address monitor-host"""
+    row-bytes dry-run progress quiet monitor monitor-address monitor-host"""
 # These need a saved model or many categories, which from_model_test.py has.
 TESTED_ELSEWHERE = {"from", "hash-bits"}
 

@@ -23,7 +23,7 @@ MODES = {"pipeline": f"{ENCODER} --parallel data=1,pipeline=4",
          "federated": f"{RIDGE} --federated --workers 10 --participation 0.5 --drop-outs 1 --method fedadam",
          "secure": f"{RIDGE} --federated --workers 10 --drop-out-rate 0.1 {PRIVATE}",
          "streamed": "ridge --data synthetic:ridge,rows=80000,features=4 --strategy allreduce --workers 4 --batch 64 "
-                     "--memory-limit 256K"}
+                     "--row-bytes 50000"}
 # Row w has the feature w alone, and a label so large that the score is lost in rounding: each push adds 1 to its weight.
 COUNTING_LABEL = 2.0**80
 

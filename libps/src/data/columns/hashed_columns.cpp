@@ -5,6 +5,7 @@
 #include <cmath>
 #include <iterator>
 #include <limits>
+#include <set>
 
 #include "core/mpi/collectives.hpp"
 #include "core/reading/table_record.hpp"
@@ -165,6 +166,14 @@ std::string_view category_text(const tables::Cell& cell, std::string& scratch) {
   const std::optional<tables::Integer> round =
       text.find("e+") <= std::string_view("1.25").size() ? whole_number_in(cell) : std::nullopt;
   return round ? scratch = std::to_string(static_cast<std::int64_t>(*round)) : text;
+}
+
+std::vector<char> which_are_categories(const TableColumns& columns) {
+  const std::set<std::string_view> categories(columns.categories.begin(), columns.categories.end());
+  std::vector<char> is_category;
+  is_category.reserve(columns.features.size());
+  for (const std::string& name : columns.features) is_category.push_back(static_cast<char>(categories.contains(name)));
+  return is_category;
 }
 
 FirstValues look_at_first_values(const core::Communicator& comm, const tables::Table& table,

@@ -13,11 +13,12 @@
 #include "core/detail/exact_sum.hpp"
 #include "core/mpi/communicator.hpp"
 #include "core/random.hpp"
+#include "ps/detail/data/dataset.hpp"
 #include "tables/table.hpp"
 
 namespace ps {
 
-/// Booleans count as 0 and 1. Local, as the next five.
+/// Booleans count as 0 and 1. Local, as the next six.
 [[nodiscard]] std::optional<double> number_in(const tables::Cell& cell);
 
 /// Null; NA, N/A, NaN, null, None or ? in any case; or another of tables::kWordsForNull.
@@ -30,6 +31,9 @@ namespace ps {
 
 /// The text that stands for the cell's category: "" for null and NaN, "7" for 7.0. It may lie in `scratch`.
 [[nodiscard]] std::string_view category_text(const tables::Cell& cell, std::string& scratch);
+
+/// By feature: whether it is one of TableColumns::categories.
+[[nodiscard]] std::vector<char> which_are_categories(const TableColumns& columns);
 
 inline constexpr std::uint64_t kLeastHashedKey = std::uint64_t{1} << 62U;
 

@@ -9,10 +9,6 @@
 namespace ps {
 namespace {
 
-bool is_category_column(const TableColumns& columns, std::size_t c) {
-  return c < columns.features.size() && std::ranges::contains(columns.categories, columns.features[c]);
-}
-
 /// A column that the model does not scale has been constant so far, or its file does not say. One beyond the model's
 /// `features` has been 0, and must stay 0 in the earlier rows.
 void keep_scaling(const TableColumns& kept, std::size_t features, bool may_rescale, TableColumns& columns) {
@@ -20,6 +16,8 @@ void keep_scaling(const TableColumns& kept, std::size_t features, bool may_resca
     columns.centres.clear();
     columns.factors.clear();
   }
+  std::vector<char> is_category = which_are_categories(kept);
+  is_category.resize(columns.centres.size());
   for (std::size_t c = 0; c < columns.centres.size(); ++c) {
     const bool is_new = kept.features.empty() && c >= features;
     const double centre = c < kept.centres.size() ? kept.centres[c] : is_new ? 0 : columns.centres[c];
@@ -27,7 +25,7 @@ void keep_scaling(const TableColumns& kept, std::size_t features, bool may_resca
     const double spread = std::hypot(deviation, columns.centres[c] - centre);
     const double whole_centre = centre + (c < columns.origins.size() ? columns.origins[c] : 0);
     const bool varies = spread > 0 && !is_rounding_noise(whole_centre, 1 / spread);
-    const bool may_have_weight = kept.factors.empty() && !is_category_column(kept, c);
+    const bool may_have_weight = kept.factors.empty() && is_category[c] == 0;
     columns.centres[c] = centre;
     if (c < kept.factors.size() && kept.factors[c] != 0)
       columns.factors[c] = kept.factors[c];
@@ -41,8 +39,9 @@ void keep_scaling(const TableColumns& kept, std::size_t features, bool may_resca
 /// A column of categories without any has too many to be listed.
 void unite_categories(const TableColumns& kept, std::size_t most, TableColumns& columns) {
   columns.values.resize(kept.values.size());
+  const std::vector<char> is_category = which_are_categories(kept);
   for (std::size_t c = 0; c < kept.values.size(); ++c) {
-    const bool is_unlisted = is_category_column(kept, c) && (kept.values[c].empty() || columns.values[c].empty());
+    const bool is_unlisted = is_category.at(c) != 0 && (kept.values[c].empty() || columns.values[c].empty());
     std::vector<std::string> all;
     if (!is_unlisted) std::ranges::set_union(kept.values[c], columns.values[c], std::back_inserter(all));
     if (all.size() > most) all.clear();

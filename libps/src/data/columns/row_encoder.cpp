@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
-#include <set>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -32,16 +32,13 @@ template <class T>
 RowEncoder<T>::RowEncoder(const TableColumns& columns, const DataOptions* training)
     : columns_(columns),
       training_(training),
+      is_category_(which_are_categories(columns)),
       origins_(columns.origins),
       unseen_(columns.features.size()),
       filled_(columns.features.size()),
       measures_(training != nullptr && (columns.hashed || training->standardise)),
       moments_(measures_ ? columns.features.size() : 0, weighs_moments()) {
-  const std::set<std::string_view> categories(columns.categories.begin(), columns.categories.end());
-  for (const std::string& name : columns.features) {
-    is_category_.push_back(static_cast<char>(categories.contains(name)));
-    seeds_.push_back(hashed_key(0, name));
-  }
+  for (const std::string& name : columns.features) seeds_.push_back(hashed_key(0, name));
   origins_.resize(columns.features.size());
   gaps_.resize(columns.features.size());
   if (measures_) outliers_.grow(columns.features.size());
@@ -154,7 +151,7 @@ std::vector<std::string> RowEncoder<T>::finish(const core::Communicator& comm, T
   }
   if (!measures_) return warnings;
   moments_.finish(comm, columns.centres, columns.factors, columns.hashed ? 0 : training_->penalty);
-  columns.values = Vocabulary::unite(comm, vocabularies_);
+  columns.values = Vocabulary::unite(comm, std::exchange(vocabularies_, {}));
   columns.means = columns.centres;
   for (std::size_t c = 0; c < origins_.size(); ++c) {
     columns.means[c] += origins_[c];

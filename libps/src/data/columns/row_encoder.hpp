@@ -27,6 +27,9 @@ class RowEncoder {
   /// A value is missing in what was taken for a table of numbers.
   [[nodiscard]] bool needs_hashing() const noexcept { return needs_hashing_; }
 
+  /// Of each column of the training rows; none unless TableColumns::values are wanted.
+  [[nodiscard]] std::vector<Vocabulary>& vocabularies() noexcept { return vocabularies_; }
+
   /// Of the training rows of all ranks: sets the scaling and the values of `columns`, and returns warnings. Collective.
   [[nodiscard]] std::vector<std::string> finish(const core::Communicator& comm, TableColumns& columns);
   /// By column, how many of the rows so far have a category that training has not seen.

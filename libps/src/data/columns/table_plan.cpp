@@ -47,6 +47,7 @@ bool has_codes(const tables::Layout& layout, const tables::Column& column) {
 void doubt_features(const tables::Layout& layout, const std::vector<std::string>& asked_categories,
                     const TableColumns& taken, tables::Plan& plan) {
   const std::set<std::string_view> features(taken.features.begin(), taken.features.end());
+  const std::set<std::string_view> categories(taken.categories.begin(), taken.categories.end());
   const std::string ignore = core::option_name("ignore");
   for (const tables::Column& column : layout.columns) {
     if (!features.contains(column.name)) continue;
@@ -56,8 +57,7 @@ void doubt_features(const tables::Layout& layout, const std::vector<std::string>
     } else if (column.name.starts_with("Unnamed: ")) {
       plan.guess("feature", name,
                  fmt::format("{} is taken as a feature, but may number the rows; {} leaves it out", name, ignore));
-    } else if (asked_categories.empty() && !std::ranges::contains(taken.categories, column.name) &&
-               has_codes(layout, column)) {
+    } else if (asked_categories.empty() && !categories.contains(column.name) && has_codes(layout, column)) {
       plan.guess("feature", name,
                  fmt::format("{} is taken as a number, though it has leading zeros; {} lists the columns of codes",
                              name, core::option_name("categories")));

@@ -24,6 +24,7 @@ class Attention final : public Layer<T> {
   [[nodiscard]] std::size_t inputs() const noexcept override { return 3 * outputs(); }
   [[nodiscard]] std::size_t outputs() const noexcept override { return positions_ * heads_ * head_width_; }
   [[nodiscard]] double flops() const noexcept override { return 4.0 * static_cast<double>(positions_ * outputs()); }
+  [[nodiscard]] std::size_t scratch() const noexcept override { return 2 * positions_ * positions_; }
   [[nodiscard]] std::unique_ptr<Layer<T>> part(Cut cut, std::size_t parts) const override;
 
   void forward(std::span<const T> parameters, const Batch<T>& input, std::span<T> output) override;

@@ -48,6 +48,8 @@ class Layer {
   /// Multiplications and additions a row, forward; those of the backward pass are as many for the parameters' gradient
   /// and as many again for the input's.
   [[nodiscard]] virtual double flops() const noexcept { return 0; }
+  /// Numbers of scratch memory, as far as they may exceed a few rows of inputs and outputs.
+  [[nodiscard]] virtual std::size_t scratch() const noexcept { return 0; }
   [[nodiscard]] virtual bool accepts_sparse() const noexcept { return false; }
   /// A layer of the shape of one of so many `parts`; null if they cannot be equal. With Cut::none a layer like this one.
   [[nodiscard]] virtual std::unique_ptr<Layer> part(Cut cut, std::size_t parts) const = 0;

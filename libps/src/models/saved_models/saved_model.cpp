@@ -166,6 +166,11 @@ void scale_parameters(std::span<const Tensor> layout, const TableColumns& column
   }
 }
 
+std::size_t count_stored_keys(const std::string& path) {
+  const auto length = [](const core::hdf5::File& file) { return core::hdf5::dataset_length(file, "key"); };
+  return std::min<std::size_t>(with_model_file(path, length), std::filesystem::file_size(path) / sizeof(std::uint64_t));
+}
+
 SavedModel SavedModel::read(const core::Communicator& comm, const std::string& path) {
   SavedModel saved{path, read_model_options(comm, path), {}, {}};
   core::agree(comm, [&] {

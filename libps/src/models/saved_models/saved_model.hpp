@@ -29,6 +29,9 @@ struct SavedModel {
                                                                 const TableColumns& columns) const;
 };
 
+/// Of a sparse model whose options have been read. Local.
+[[nodiscard]] std::size_t count_stored_keys(const std::string& path);
+
 /// The reverse of unscaled_parameters() for the tensors of `layout`, whose one-hot inputs are those of `columns`. Local.
 void scale_parameters(std::span<const Tensor> layout, const TableColumns& columns, const ModelScaling& scaling,
                       std::span<double> parameters);

@@ -48,15 +48,22 @@ bool suits_whole_passes(const TrainingSettings& o, const DataTraits& data) {
 
 template <class T>
 void measure_rows(const Examples<T>& rows, DataTraits& traits) {
-  const auto root_mean_square = [&](const std::vector<T>& numbers, std::size_t omitted_ones) {
-    auto sum = static_cast<double>(omitted_ones);
-    for (const double x : numbers) sum += x * x;
+  double squares = static_cast<double>(rows.keys.size() - rows.values.size()), of_labels = 0; // omitted ones count
+  std::size_t entries = 0;
+  const auto add = [&](const Batch<T>& some) {
+    entries += some.keys.size();
+    for (const double x : some.is_sparse() ? some.values : some.dense) squares += x * x;
+    for (const double x : some.labels) of_labels += x * x;
+  };
+  BatchBuilder<T> builder;
+  for (std::size_t row = 0; rows.file && row < rows.rows; ++row) add(builder.range(rows, row, 1));
+  if (!rows.file) add(rows.view());
+  const auto root_mean = [&](double sum) {
     return sum > 0 && std::isfinite(sum) ? std::sqrt(sum / static_cast<double>(rows.rows)) : 1;
   };
-  traits.entries = rows.is_sparse() ? rows.keys.size() / rows.rows : rows.features;
-  traits.row_length =
-      root_mean_square(rows.is_sparse() ? rows.values : rows.dense, rows.keys.size() - rows.values.size());
-  traits.label_size = root_mean_square(rows.labels, 0);
+  traits.entries = rows.is_sparse() ? entries / rows.rows : rows.features;
+  traits.row_length = root_mean(squares);
+  traits.label_size = root_mean(of_labels);
 }
 
 template void measure_rows(const Examples<float>&, DataTraits&);

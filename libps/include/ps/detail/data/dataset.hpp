@@ -91,8 +91,8 @@ struct DataOptions {
   /// smaller, the fewer classes a worker has. Every rank reads all rows, and keeps those of its workers.
   double alpha = 0;
   std::uint64_t seed = 1; ///< of these proportions
-  /// If not 0: bytes that this rank's rows may take in memory. Rows that need more go to temporary files
-  /// (Examples::file) in core::large_files_directory().
+  /// If not 0: bytes that this rank's rows may take in memory. Rows that need more, or that a memory limit of the process
+  /// has no room for, go to temporary files (Examples::file) in core::large_files_directory().
   std::uint64_t memory_limit = 0;
   /// The divisor of IDX values. If it is 0, that of `columns` applies, or else 1, 16 or 255, by the file's largest value.
   unsigned pixel_max = 0;
@@ -126,6 +126,17 @@ struct DataOptions {
   std::optional<Continuation> continues = {};
 };
 
+/// What the memory of a training depends on, beside the shape of its data. All are upper bounds.
+struct DataVolume {
+  double entries = 0,  ///< numbers in the rows of this rank
+      longest_row = 0; ///< of these
+  double own_keys = 0, ///< features that occur in them
+      keys = 0;        ///< in the rows of all ranks
+  /// If not 0, the memory limit has no room for TableColumns::values, which need so many bytes. The rows then serve only to
+  /// estimate the memory.
+  double lacking_bytes = 0;
+};
+
 /// The rows of this rank's workers, with what is known of the whole data set.
 template <class T>
 struct Dataset {
@@ -146,6 +157,7 @@ struct Dataset {
   bool prepared = false;                   ///< DataOptions::standardise was given, and applies to this kind of source
   /// How many observations the rows stand for: the sum of their weights in the file, but at least the rows that have any.
   double observations = 0;
+  DataVolume volume{}; ///< from load_dataset()
 };
 
 /// Each rank reads the shares of `my_workers`, out of `workers` in all. Throws InputError on all ranks for a wrong file
