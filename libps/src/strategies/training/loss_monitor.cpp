@@ -13,6 +13,7 @@ namespace ps {
 namespace {
 
 constexpr double kLeastPause = 1e-3;  // seconds between two questions for the version
+constexpr double kLeastGrowth = 1e-3; // of the time from point to point, so that the curve of a month has 16,000
 constexpr double kShareOfTime = 0.05; // that evaluations may take
 constexpr double kHopeless = 1e6;     // times the first loss
 
@@ -51,7 +52,7 @@ template <class T>
 bool LossMonitor<T>::may_look() noexcept {
   if (!watches() || wants_stop()) return false;
   if (last_version_ && every_ == 0) {
-    const double pause = last_cost_ * (1 / kShareOfTime - 1);
+    const double pause = std::max(last_cost_ * (1 / kShareOfTime - 1), seconds() * kLeastGrowth);
     if (since_look_.seconds() < pause || since_asked_.seconds() < kLeastPause) return false;
   }
   since_asked_.lap();
