@@ -34,6 +34,7 @@ REGISTRY = {
     "training-hosts": ("training_hosts", "speed-up and quality of training on more hosts"),
     "sparse": ("sparse_learning", "writes the rows for `daily` and `training-hosts`"),
     "daily": ("daily_training", "one streamed pass over a long log, against Vowpal Wabbit"),
+    "training-memory": ("training_memory", "every model under a half and a quarter of its peak, its estimate, and growth"),
     "linear": ("linear_models", "the time of linear models, against scikit-learn"),
     "pytorch": ("pytorch", "the PyTorch backend against Gloo; start it under mpirun"),
 }
