@@ -56,6 +56,8 @@ constexpr pregel::KernelOption<std::string_view> kModel{
     .help = "apply the network that --save-model has written, instead of training"};
 
 constexpr std::uint64_t kMostEpochs = 1000, kPatience = 50;
+/// With more classes, the result has no column for each.
+constexpr std::size_t kMostListedClasses = 256;
 
 constexpr pregel::KernelOption<std::uint64_t> kNetworkLayers{.name = "layers",
                                                              .default_value = pregel::option::kLayers.default_value,
@@ -133,7 +135,6 @@ class ClassifyProgram final : public pregel::PartProgram {
   }
 
   [[nodiscard]] pregel::ResultTable predictions() const {
-    constexpr std::size_t kMostListedClasses = 256;
     const std::size_t listed = vertices_.classes.size() <= kMostListedClasses ? vertices_.classes.size() : 0;
     const auto rounded = [](float probability) { return std::round(probability * 1e6) / 1e6; };
     std::vector<std::int64_t> labels;
@@ -359,9 +360,15 @@ pregel::Algorithm classify_algorithm() {
           pregel::GraphNeeds{.path = pregel::MessagePath::both_ways, .weights = true, .push = false, .simple = true}),
       .state_version = 2};
   entry.memory = [](const pregel::AlgorithmOptions& options, const pregel::GraphShare& share) {
-    return pregel::MemoryUse{
-        .per_vertex = 80 + static_cast<double>(4 * options[kHiddenUnits] * (options[kNetworkLayers] + 4)),
-        .further = 2e6 * share.threads};
+    const double features = std::max(share.features, static_cast<double>(options.start_rows.width));
+    const double hidden = 4 * static_cast<double>(options[kHiddenUnits] * (options[kNetworkLayers] + 4));
+    const double listed = share.classes <= kMostListedClasses ? share.classes : 0;
+    const double reading = 100 + 96 * features,
+                 training = 40 + hidden + 40 * features + 20 * share.classes + 16 * listed;
+    return pregel::MemoryUse{.per_vertex = std::max(reading, training),
+                             .per_mirror = 4 * std::max(share.classes, static_cast<double>(options[kHiddenUnits])),
+                             .further = 2e6 * share.threads,
+                             .columns = 2 + listed};
   };
   entry.run = [](const pregel::DistributedGraph& graph, core::ThreadTeam& team, const pregel::AlgorithmOptions& options,
                  const pregel::RunOptions& run_options) {

@@ -222,7 +222,7 @@ void AlgorithmList::prepare_step(std::size_t i, const LoadedGraph& loaded) {
         pregel::detail::read_vertex_pairs(step.options.text("pairs"), loaded.graph, loaded.names.get(), job_.team());
   if (!o_.reads_earlier_output(step.choice)) read_start_values(step, loaded);
   step.options.sources.resize(step.sources.size()); // their number counts, and run_all() gives their ids
-  memory_->expect(step.choice, step.options, loaded);
+  memory_->expect(step.choice, step.options, loaded, job_.team());
   step.options.sources.clear();
 }
 

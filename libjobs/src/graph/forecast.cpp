@@ -227,6 +227,7 @@ Forecast forecast(const core::Communicator& comm, const JobToForecast& asked, co
 
   const std::uint64_t resident = core::all_reduce_value(comm, resident_here, core::Reduce::max);
   guess_degrees(job);
+  job.labels = labels_of(comm, o, *team);
   std::optional<pregel::detail::IdCensus> census;
   constexpr std::uint64_t kMostBytesOfACensus = 64 << 20;
   if (!o.graph.empty() && !f.size.exact) {
@@ -246,7 +247,6 @@ Forecast forecast(const core::Communicator& comm, const JobToForecast& asked, co
   }
   JobShape least = job;
   least.threads = 1;
-  least.is_short = true;
   const MemoryForecast alone = whole_memory_of(least, census, resident);
   const std::uint64_t idle_threads = kBytesOfAnIdleThread * static_cast<std::uint64_t>(o.threads - 1);
   f.least = alone.least() + idle_threads;

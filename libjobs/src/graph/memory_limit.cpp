@@ -44,14 +44,15 @@ MemoryLimit::~MemoryLimit() {
 }
 
 /// Of a run on one thread. Local.
-static pregel::GraphShare share_of(const pregel::DistributedGraph& graph) {
+static pregel::GraphShare share_of(const pregel::DistributedGraph& graph, pregel::detail::LabelCensus labels) {
   const int ranks = graph.comm->size();
   pregel::GraphShare share{.vertices = static_cast<double>(graph.local_count),
                            .slots = static_cast<double>(graph.slot_count()),
                            .edges = static_cast<double>(graph.edge_count) / ranks,
                            .arcs = static_cast<double>(graph.held_arcs()),
                            .ranks = ranks,
-                           .is_short = true};
+                           .features = labels.features,
+                           .classes = labels.classes};
   // The rows matter only where the run may come near the limit.
   constexpr double kMostBytesOfAnItem = 200;
   if (core::detail::has_room(static_cast<std::uint64_t>(kMostBytesOfAnItem * (share.slots + share.arcs)))) return share;
@@ -80,8 +81,11 @@ static double name_bytes_of(const pregel::LoadedGraph& loaded) {
 }
 
 void MemoryLimit::expect(const AlgorithmChoice& choice, const pregel::AlgorithmOptions& parameters,
-                         const pregel::LoadedGraph& loaded) {
-  const RunBytes run = bytes_of_run(options_, choice, parameters, share_of(loaded.graph), name_bytes_of(loaded));
+                         const pregel::LoadedGraph& loaded, core::ThreadTeam& team) {
+  if (pregel::find_algorithm(choice.algorithm).reads.vertex_table)
+    labels_ = labels_of(*loaded.graph.comm, options_, team);
+  const RunBytes run =
+      bytes_of_run(options_, choice, parameters, share_of(loaded.graph, labels_), name_bytes_of(loaded));
   most_of_a_run_ = std::max({most_of_a_run_, run.on_disk, run.output});
   core::detail::expect_need(core::detail::memory_in_use() + most_of_a_run_);
 }
@@ -90,7 +94,7 @@ std::unique_ptr<core::detail::FewerThreads> MemoryLimit::make_room_for(const Alg
                                                                        const pregel::AlgorithmOptions& parameters,
                                                                        const pregel::LoadedGraph& loaded,
                                                                        core::ThreadTeam& team) const {
-  pregel::GraphShare share = share_of(loaded.graph);
+  pregel::GraphShare share = share_of(loaded.graph, labels_);
   const RunBytes alone = bytes_of_run(options_, choice, parameters, share, 0);
   share.threads = team.size();
   const std::uint64_t further =

@@ -9,6 +9,7 @@
 #include "core/detail/threads/memory_budget.hpp"
 #include "core/run/runtime.hpp"
 #include "graph_options/options.hpp"
+#include "io/formats/id_census.hpp"
 #include "pregel/detail/engine/program/algorithm.hpp"
 
 namespace jobs {
@@ -28,9 +29,9 @@ class MemoryLimit {
   MemoryLimit(const MemoryLimit&) = delete;
   MemoryLimit& operator=(const MemoryLimit&) = delete;
 
-  /// Notes a run of the job, so that a refusal names a limit for all of them. Local.
+  /// Notes a run of the job, so that a refusal names a limit for all of them.
   void expect(const AlgorithmChoice& choice, const pregel::AlgorithmOptions& parameters,
-              const pregel::LoadedGraph& loaded);
+              const pregel::LoadedGraph& loaded, core::ThreadTeam& team);
   /// Before such a run: see core::detail::require_room(). While the result lives, `team` has as many threads as fit.
   [[nodiscard]] std::unique_ptr<core::detail::FewerThreads> make_room_for(const AlgorithmChoice& choice,
                                                                           const pregel::AlgorithmOptions& parameters,
@@ -42,6 +43,7 @@ class MemoryLimit {
  private:
   const PregelOptions& options_;
   bool is_own_ = false, has_told_ = false;
+  pregel::detail::LabelCensus labels_;
   std::uint64_t most_of_a_run_ = 0; // beside the graphs, on one thread
   std::uint64_t written_before_ = core::detail::bytes_written_to_disk();
 };

@@ -46,7 +46,8 @@ GraphShare share_of(const JobShape& job, const pregel::GraphNeeds& needs, double
   s.threads = job.threads;
   s.longest_row = job.largest_degree;
   s.squared_rows = job.squared_degrees / job.ranks + (job.ranks == 1 ? 0 : job.largest_degree * job.largest_degree);
-  s.is_short = job.is_short;
+  s.features = job.labels.features;
+  s.classes = job.labels.classes;
   return s;
 }
 
@@ -248,6 +249,15 @@ std::uint64_t MemoryForecast::peak() const noexcept {
 std::uint64_t MemoryForecast::least() const noexcept {
   return process - kUnusedCodeBytes + buffers +
          std::max(loading_tables, tables + std::max(std::min(least_values, values) + messages, least_output));
+}
+
+pregel::detail::LabelCensus labels_of(const core::Communicator& comm, const PregelOptions& options,
+                                      core::ThreadTeam& team) {
+  for (const AlgorithmChoice* choice : options.choices()) {
+    if (!options.vertices.empty() && pregel::find_algorithm(choice->algorithm).reads.vertex_table)
+      return pregel::detail::take_label_census(comm, options.vertices, choice->parameters.text("label", "label"), team);
+  }
+  return {};
 }
 
 MemoryForecast basic_memory_of(const JobShape& job) {

@@ -1,4 +1,4 @@
-// The bytes that the phases of a graph job take on one rank. Functions are local.
+// The bytes that the phases of a graph job take on one rank. Functions are local unless marked.
 #pragma once
 
 #include <cstdint>
@@ -45,8 +45,12 @@ struct JobShape {
   std::optional<std::size_t> saved{}; ///< the graph that is copied for --save-graph, when all are there
   double largest_degree = 0;          ///< in and out together
   double squared_degrees = 0;         ///< the sum over all vertices
-  bool is_short = false;              ///< of memory
+  pregel::detail::LabelCensus labels{};
 };
+
+/// Of the table of vertices, if an algorithm of the job learns from it. Collective.
+[[nodiscard]] pregel::detail::LabelCensus labels_of(const core::Communicator& comm, const PregelOptions& options,
+                                                    core::ThreadTeam& team);
 
 /// What follows from the numbers of vertices and edges alone. Only that can refuse a job before it loads.
 [[nodiscard]] MemoryForecast basic_memory_of(const JobShape& job);

@@ -90,7 +90,7 @@ nlohmann::json identity_of(const PregelOptions& job, const AlgorithmChoice& o) {
     if (parameter.field)
       identity[fmt::format("--{}", parameter.name)] = a.text(std::string(parameter.name), parameter.default_text);
   }
-  std::string later; // as far as they decide which graphs are stored
+  std::string later;                                          // as far as they decide which graphs are stored
   if (!job.checkpoint_dir.empty() || job.checkpoint_memory) { // each of many steps would have the whole list
     for (const AlgorithmChoice& other : job.others)
       later += fmt::format("{}{} ({})", later.empty() ? "" : ", ", other.algorithm, recorded_variant(job, other));

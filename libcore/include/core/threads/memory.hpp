@@ -11,8 +11,8 @@
 
 namespace core {
 
-/// What may still be taken of this machine: what the kernel calls available, or what is left to the control group that
-/// the process is in, if that is less. The largest number where the system does not say. Local.
+/// What may still be taken of this machine: the least of what the kernel calls available, what is left to the control
+/// group of the process, and what is left of Slurm's allocation. The largest number where none of them says. Local.
 [[nodiscard]] std::uint64_t available_bytes();
 
 /// Memory and swap of this machine, taken or not; the largest number where the kernel does not say. Local.

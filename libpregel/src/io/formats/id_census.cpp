@@ -23,6 +23,8 @@
 namespace pregel::detail {
 namespace {
 
+constexpr std::uint64_t kRoomForACountingThread = 48 << 20;
+
 /// The distinct ids with the smallest hashes: a random sample, whose largest hash tells how many ids there are (Bar-Yossef
 /// et al., "Counting distinct elements in a data stream", RANDOM 2002).
 class SmallestHashes {
@@ -216,14 +218,34 @@ IdCensus census_of(const core::Communicator& comm, const EdgeTable& edges, core:
 
 std::optional<IdCensus> take_id_census(const core::Communicator& comm, const ReadOptions& options,
                                        core::ThreadTeam& team) {
-  constexpr std::uint64_t kRoomForAThread = 48 << 20;
-  const core::detail::FewerThreads fewer(team, kRoomForAThread);
+  const core::detail::FewerThreads fewer(team, kRoomForACountingThread);
   try {
     if (!recognise_format(comm, options).dialect) return std::nullopt;
     return census_of(comm, open_edge_table(comm, options), team);
   } catch (const core::InputError&) { // on all ranks
     return std::nullopt;
   }
+}
+
+LabelCensus take_label_census(const core::Communicator& comm, const std::string& path, const std::string& label_column,
+                              core::ThreadTeam& team) try {
+  const core::detail::FewerThreads fewer(team, kRoomForACountingThread);
+  const tables::Table table = open_vertex_table(comm, path, {}, true);
+  LabelCensus census{.features = static_cast<double>(table.layout().columns.size()) - 1};
+  const std::optional<std::size_t> label = table.find(label_column);
+  if (!label) return census;
+  PerThread<SmallestHashes> by_thread(team.size(), SmallestHashes(comm.size()));
+  const auto take = [&](int thread, const tables::Batch& batch) {
+    std::string scratch;
+    for (std::size_t row = 0; row < batch.size(); ++row)
+      by_thread[thread].add({std::hash<std::string_view>()(text_of(batch.at(row, 0), scratch)), 0, NameForm::text});
+  };
+  (void)table.scan(team, {.columns = {*label}, .take = take, .any_order = true});
+  for (int thread = 1; thread < team.size(); ++thread)
+    for (const SmallestHashes::Id& id : by_thread[thread].ids()) by_thread[0].add(id);
+  return {census.features - 1, static_cast<double>(merged(comm, by_thread[0]).distinct())};
+} catch (const core::InputError&) { // on all ranks
+  return {};
 }
 
 } // namespace pregel::detail

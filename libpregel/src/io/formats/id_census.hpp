@@ -30,4 +30,13 @@ struct IdCensus {
 [[nodiscard]] std::optional<IdCensus> take_id_census(const core::Communicator& comm, const ReadOptions& options,
                                                      core::ThreadTeam& team);
 
+/// Of a table of vertices that an algorithm learns from.
+struct LabelCensus {
+  double features = 0, classes = 0;
+};
+
+/// Reads its column of labels. Zeros for a table that cannot be read. Collective.
+[[nodiscard]] LabelCensus take_label_census(const core::Communicator& comm, const std::string& path,
+                                            const std::string& label_column, core::ThreadTeam& team);
+
 } // namespace pregel::detail

@@ -9,8 +9,8 @@
 
 namespace core {
 
-/// Where large temporary files belong: the folder that the job has chosen, TMPDIR, or /var/tmp, as /tmp is often in
-/// memory. Local.
+/// Where large temporary files belong: the folder that the job has chosen, or else the first of TMPDIR, /var/tmp and /tmp
+/// that is not in memory. Local.
 [[nodiscard]] std::string large_files_directory();
 
 namespace detail {

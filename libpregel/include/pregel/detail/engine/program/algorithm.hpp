@@ -226,7 +226,8 @@ struct GraphShare {
   int threads = 1;         ///< of this rank
   double longest_row = 0;  ///< the most arcs that lead to one vertex; 0 if that is not known
   double squared_rows = 0; ///< the sum of the squares of these numbers; likewise
-  bool is_short = false;   ///< of memory, so that the algorithm takes as little as it can
+  double features = 0;     ///< of a vertex, with KernelInputs::vertex_table: the columns of that table
+  double classes = 0;      ///< likewise: its distinct labels
 };
 
 /// An algorithm's row in the table. Help, refusals, forecasts and the Python methods are derived from it.

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/detail/threads/disk_memory.hpp"
 #include "core/detail/threads/huge_vector.hpp"
 #include "core/threads/thread_team.hpp"
 #include "pregel/detail/graph/input/types.hpp"
@@ -70,6 +71,7 @@ class EdgeBlocks {
   template <class Visit>
   void for_each(Visit&& visit) const {
     for (const Block& block : blocks_) {
+      core::keep_memory_limit();
       for (std::size_t i = block.first; i < block.count; ++i) visit(block.edge(i), block.weight(i));
     }
   }
@@ -82,6 +84,7 @@ class EdgeBlocks {
   template <class Visit>
   bool visit_some(Position& at, std::size_t most, Visit&& visit) const {
     if (at.block == blocks_.size()) return false;
+    core::keep_memory_limit();
     const Block& block = blocks_[at.block];
     const std::size_t begin = block.first + at.edge, end = begin + std::min(most, block.count - begin);
     for (std::size_t i = begin; i < end; ++i) visit(block.edge(i), block.weight(i));
