@@ -177,7 +177,7 @@ TEST_F(TableFuzz, long_lists_mean_what_their_comparisons_mean) {
     const std::string quote = random.below(2) == 0 ? "'" : "";
     const std::size_t values = 5 + random.below(4);
     for (std::size_t i = 0; i < values; ++i) {
-      const std::string value = quote + word() + quote;
+      const std::string value = std::string(quote).append(word()).append(quote);
       list += (i == 0 ? "" : ",") + value;
       unequal += (i == 0 ? "x != " : " and x != ") + value;
       pairs += (i == 0 ? "(x in (" : " or (x in (") + value + ")"; // too few terms for a set
