@@ -49,19 +49,20 @@ def lines_of(*cells: str | NDArray[np.int64]) -> bytes:
 
 
 class Graphs:
-    """Acyclic graphs with three edges for each vertex. In `hub`, vertex 0 is joined to half of the others."""
+    """Acyclic graphs with `degree` edges for each vertex. In `hub`, vertex 0 is joined to half of the others."""
 
-    def __init__(self, folder: Path, seed: int) -> None:
-        self.folder, self.seed, self.lock = folder, seed, threading.Lock()
+    def __init__(self, folder: Path, degree: int, seed: int) -> None:
+        self.folder, self.degree, self.seed, self.lock = folder, degree, seed, threading.Lock()
 
     def write(self, kind: str, vertices: int, folder: Path) -> None:
         prefix, random = PREFIXES[kind], np.random.default_rng(self.seed)
         with (folder / "edges.csv").open("wb") as edges, (folder / "vertices.csv").open("wb") as listed:
             edges.write(b"source,target\n")
             listed.write(b"id,label,x,y\n")
-            for first in range(0, vertices, 200_000):
-                ids = np.arange(first, min(vertices, first + 200_000))
-                ends = np.sort([np.tile(ids, 3), random.integers(vertices, size=3 * len(ids))], axis=0)
+            at_a_time = 600_000 // self.degree // 2 * 2
+            for first in range(0, vertices, at_a_time):
+                ids = np.arange(first, min(vertices, first + at_a_time))
+                ends = np.sort([np.tile(ids, self.degree), random.integers(vertices, size=self.degree * len(ids))], axis=0)
                 if kind == "hub":
                     ends[:, :len(ids):2] = [0 * ids[::2], ids[::2]]
                 ends = ends[:, ends[0] != ends[1]]
@@ -71,11 +72,11 @@ class Graphs:
 
     def words(self, kind: str, size: int, algorithm: str) -> list[str]:
         """The options of a job. Each size has 1.41 times the vertices of the one before."""
-        folder = self.folder / f"{kind}-{size}-{self.seed}"
+        folder = self.folder / f"{kind}-{size}-{self.degree}-{self.seed}"
         with self.lock:
             if not (folder / "sources.txt").exists():
                 folder.mkdir(parents=True, exist_ok=True)
-                self.write(kind, round(250_000 * 2 ** (size / 2)), folder)
+                self.write(kind, round(750_000 / self.degree * 2 ** (size / 2)), folder)
         own = OPTIONS.get(algorithm, "").format(PREFIXES[kind] + "0", sources=folder / "sources.txt", vertices=folder / "vertices.csv")
         return [algorithm, *own.split(), "--graph", str(folder / "edges.csv")]
 
@@ -114,6 +115,8 @@ class Case:
         return Run(peak, cost["seconds"], checksum, None)
 
     def estimate(self) -> float:
+        if "--serialisable" in self.command:  # --dry-run refuses modes without barriers
+            return math.nan
         text = run(self.options, [*self.command, "--output", self.output, "--dry-run"]).stdout
         number, unit = re.findall(r"at most ([\d.]+) (MB|GB)", text)[0]
         return float(number) * (1e6 if unit == "MB" else 1e9) / MIB
@@ -139,7 +142,7 @@ def cases_of(options: argparse.Namespace, graphs: Graphs, name: str, algorithm: 
         command = [program(options, name), *graphs.words(kind, size, algorithm), "--threads", threads]
         return Case(options, command, options.work / f"{algorithm}-{kind}.csv")
 
-    process = 30  # what does not grow with the graph
+    process = 35  # what does not grow with the graph
     size, first = 0, case_of(0, options.threads[0]).run(None)
     while first.peak < options.peak:
         size += math.ceil(2 * math.log2((options.peak - process) / (first.peak - process)))
@@ -165,16 +168,16 @@ def algorithms_of(options: argparse.Namespace, name: str) -> list[str]:
 
 
 def measure(options: argparse.Namespace) -> int:
-    graphs = Graphs(options.graphs or options.work, options.seed)
+    graphs = Graphs(options.graphs or options.work, options.degree, options.seed)
     jobs = [(name, algorithm, kind) for name in ("pregel", "graphlearn") for algorithm in algorithms_of(options, name)
             for kind in options.kinds]
     print_head("algorithm", "graph", "size", "threads", "seconds", "peak", "peak / estimate",
                *(f"at 1/{share}" for share in options.shares), "faults")
     with ThreadPoolExecutor(options.jobs) as pool:
         done = [case for cases in pool.map(lambda job: cases_of(options, graphs, *job), jobs) for case in cases]
-    ratios, faulty = [ratio for _, ratio in done], sum(bool(case.faults) for case, _ in done)
+    ratios, faulty = [ratio for _, ratio in done if not math.isnan(ratio)], sum(bool(case.faults) for case, _ in done)
     print(f"\n{sum(case.refusals for case, _ in done)} of {len(done) * len(options.shares)} limited runs were refused. Peaks are "
-          f"{min(ratios):.2f} to {max(ratios):.2f} of their estimates. {faulty} of {len(done)} rows have a fault.")
+          f"{min(ratios, default=0):.2f} to {max(ratios, default=0):.2f} of their estimates. {faulty} of {len(done)} rows have a fault.")
     return 1 if faulty else 0
 
 
@@ -184,6 +187,7 @@ BENCHMARK = Benchmark(__doc__, measure, "pregel graphlearn", [
     Option("--shares", [2, 4], "the limits are the peak divided by these", type=int, nargs="*"),
     Option("--kinds", list(PREFIXES), "graphs", nargs="+", choices=list(PREFIXES)),
     Option("--only", "", "a regular expression for the algorithms"),
+    Option("--degree", 3, "edges for each vertex"),
     Option("--seed", 1, "of the graphs"),
     Option("--jobs", 1, "runs at a time"),
     Option("--graphs", None, "folder that keeps the graphs for later sweeps", type=Path),

@@ -115,7 +115,7 @@ class RowCollector {
     };
     std::vector<Numbers> numbers(static_cast<std::size_t>(threads.size()));
     std::size_t features = 0;
-    for (int thread = 0; Numbers& of_thread : numbers) {
+    for (int thread = 0; Numbers & of_thread : numbers) {
       const RowCollector& other = threads[thread++];
       of_thread.classes = classes_.adopt(other.classes_);
       for (std::size_t c = 0; c < categories_.size(); ++c)

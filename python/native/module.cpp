@@ -141,7 +141,8 @@ void bind_table(py::module_& module) {
             table.clocks.advance(static_cast<std::size_t>(table.comm.rank()), rounds);
           },
           Unlocked())
-      .def("clocks", [](ParameterTable& table) { return table.clocks.all(); }, Unlocked());
+      .def(
+          "clocks", [](ParameterTable& table) { return table.clocks.all(); }, Unlocked());
 }
 
 /// As a keyword argument.

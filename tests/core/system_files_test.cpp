@@ -95,8 +95,8 @@ TEST_F(SystemFiles, AGroupIsNotFilledUntilItIsThrottled) {
 
 TEST_F(SystemFiles, RamDisksAreMemoryAlsoBelowOtherDevices) {
   put("/sys/dev/block/unused", "");
-  struct statfs system{};
-  struct stat status{};
+  struct statfs system {};
+  struct stat status {};
   ASSERT_EQ(statfs(root().c_str(), &system) | stat(root().c_str(), &status), 0);
   if (system.f_type == BTRFS_SUPER_MAGIC || system.f_type == OVERLAYFS_SUPER_MAGIC || is_in_memory(root()))
     GTEST_SKIP() << "the test's folder does not lie directly on a disk";

@@ -65,8 +65,8 @@ MountOrigin origin_of_mount(const std::string& path) {
 bool allocates_for_reading(const std::string& directory) {
   const Descriptor file(open_nameless(directory));
   const long page = sysconf(_SC_PAGESIZE);
-  struct stat before{};
-  struct stat after{};
+  struct stat before {};
+  struct stat after {};
   if (file.get() < 0 || ftruncate(file.get(), page) != 0 || fstat(file.get(), &before) != 0) return false;
   void* const hole = mmap(nullptr, 1, PROT_READ, MAP_SHARED | MAP_POPULATE, file.get(), 0);
   if (hole == MAP_FAILED) return false;
@@ -80,8 +80,8 @@ class StorageWalk {
   explicit StorageWalk(std::string root) : root_(std::move(root)) {}
 
   bool is_path_in_memory(const std::string& path) {
-    struct statfs system{};
-    struct stat status{};
+    struct statfs system {};
+    struct stat status {};
     --steps_left_;
     if (steps_left_ < 0 || statfs(path.c_str(), &system) != 0 || stat(path.c_str(), &status) != 0) return false;
     dev_t device = status.st_dev;
@@ -106,7 +106,7 @@ class StorageWalk {
     const std::size_t key = options.find(kKey), begin = key + kKey.size();
     if (key == std::string::npos) return false;
     const std::string upper = options.substr(begin, options.find(',', begin) - begin);
-    struct statfs layer{};
+    struct statfs layer {};
     return statfs(upper.c_str(), &layer) == 0 && layer.f_type != overlay.f_type && layer.f_blocks == overlay.f_blocks &&
            is_path_in_memory(upper);
   }
@@ -190,7 +190,7 @@ std::string temporary_ending(std::uint64_t random) {
 }
 
 bool is_pipe(const std::string& path) {
-  struct stat status{};
+  struct stat status {};
   return retry_stat(path, status) == 0 && S_ISFIFO(status.st_mode);
 }
 
@@ -220,7 +220,7 @@ std::optional<int> own_descriptor(const std::string& path) {
 }
 
 bool is_special(const std::string& path) {
-  struct stat status{};
+  struct stat status {};
   return retry_stat(path, status) == 0 && !S_ISREG(status.st_mode) && !S_ISDIR(status.st_mode);
 }
 
@@ -234,7 +234,7 @@ int open_special(const std::string& path) {
 }
 
 bool is_directory(const std::string& path) {
-  struct stat status{};
+  struct stat status {};
   return retry_stat(path, status) == 0 && S_ISDIR(status.st_mode);
 }
 
@@ -281,7 +281,7 @@ void require_writable_target(const std::string& path) {
     return;
   }
   const std::string directory = directory_of(target);
-  struct stat status{};
+  struct stat status {};
   if (retry_stat(directory, status) != 0) refuse(reason_text(errno));
   if (!S_ISDIR(status.st_mode)) refuse(reason_text(ENOTDIR));
   if (retry_access(directory, W_OK | X_OK) != 0) refuse(reason_text(errno));
@@ -311,7 +311,7 @@ std::string file_identity(const std::string& path) {
 
 bool is_regular_or_new(const std::string& path) {
   if (own_descriptor(path)) return false;
-  struct stat status{};
+  struct stat status {};
   return retry_stat(path, status) != 0 || S_ISREG(status.st_mode);
 }
 

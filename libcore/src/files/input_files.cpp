@@ -48,8 +48,8 @@ namespace {
 /// A pipe with a name in a directory; those that the shell makes live in a file system of their own.
 bool is_named_pipe(const std::string& path) {
   constexpr long kPipeFileSystem = 0x50495045; // PIPEFS_MAGIC of linux/magic.h
-  struct stat status{};
-  struct statfs system{};
+  struct stat status {};
+  struct statfs system {};
   return retry_stat(path, status) == 0 && S_ISFIFO(status.st_mode) &&
          (statfs(path.c_str(), &system) != 0 || system.f_type != kPipeFileSystem);
 }
@@ -115,7 +115,7 @@ class OpenFile {
  private:
   std::string path_;
   int descriptor_;
-  struct stat status_{};
+  struct stat status_ {};
 };
 
 /// The checksum of 16 pieces, the first and the last ones among them, or of all of a small file. Local.
@@ -135,7 +135,7 @@ std::uint64_t checksum_at_a_glance(const OpenFile& file) {
 } // namespace
 
 void require_regular_file(const std::string& path) {
-  struct stat status{};
+  struct stat status {};
   if (retry_stat(path, status) != 0) refuse("open", path, errno);
   if (S_ISDIR(status.st_mode)) refuse("open", path, EISDIR);
   if (!S_ISREG(status.st_mode)) refuse("read", path, "not a regular file (ranks cannot share a pipe or a device)");
@@ -223,7 +223,7 @@ std::size_t read_next(std::span<char> buffer) {
 
 /// True for a regular file of which nothing has been read.
 bool is_whole_file() {
-  struct stat status{};
+  struct stat status {};
   return fstat(STDIN_FILENO, &status) == 0 && S_ISREG(status.st_mode) && lseek(STDIN_FILENO, 0, SEEK_CUR) == 0;
 }
 

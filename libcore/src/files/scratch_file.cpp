@@ -44,7 +44,7 @@ std::string about_scratch(const std::string& directory, const std::string& reaso
 enum class ScratchPlace { local, overlay, server };
 
 ScratchPlace place_of_scratch(int descriptor) {
-  struct statfs system{};
+  struct statfs system {};
   if (fstatfs(descriptor, &system) != 0) return ScratchPlace::server;
   const auto type = static_cast<long>(system.f_type);
   if (type == EXT4_SUPER_MAGIC || type == XFS_SUPER_MAGIC || type == BTRFS_SUPER_MAGIC) return ScratchPlace::local;

@@ -89,9 +89,7 @@ struct GraphConvolution {
   using Received = Block;
   static constexpr bool always_active = true, along_ignores_weights = true;
   static Received combine(const Received& a, const Received& b) { return a + b; }
-  static Received along(const Message& message, double /*weight*/)
-    requires(!std::same_as<Message, Received>)
-  {
+  static Received along(const Message& message, double /*weight*/) requires(!std::same_as<Message, Received>) {
     Received received;
     std::ranges::copy(message.columns, received.columns.begin());
     return received;

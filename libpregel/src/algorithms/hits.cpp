@@ -89,7 +89,7 @@ struct Hits {
   }
   template <class Archive>
   void serialize(Archive& archive, unsigned) {
-    archive & length;
+    archive& length;
   }
 };
 
@@ -104,7 +104,7 @@ AlgorithmRun hits_in(const DistributedGraph& graph, core::ThreadTeam& team, cons
   // The last superstep's vector is still as summed.
   const Program& program = engine.program();
   const bool authorities_last = Program::makes_authorities(report.supersteps() - 1);
-  const auto column = [&](bool is_last, Real Program::Value::* scaled) {
+  const auto column = [&](bool is_last, Real Program::Value::*scaled) {
     return rows(graph, std::as_const(engine).values(), [&, is_last, scaled](const typename Program::Value& v) {
       return is_last ? program.scaled(v.sum) : static_cast<double>(v.*scaled);
     });

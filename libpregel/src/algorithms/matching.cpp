@@ -139,7 +139,9 @@ class LocalMatching {
     return matched_[v] == 0 && pick_of(v) == kNotSearched;
   }
 
-  [[nodiscard]] std::uint32_t pick_of(std::uint32_t v) const noexcept { return candidates_[v].front(); }
+  [[nodiscard]] std::uint32_t pick_of(std::uint32_t v) const noexcept {
+    return candidates_[v].front();
+  }
 
   /// Three loops for each batch of arcs: the first two have no branch to mispredict.
   [[nodiscard, gnu::noinline]] Candidates find_candidates(const LocalPart& part, std::uint32_t v) const {

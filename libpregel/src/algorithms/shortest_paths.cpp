@@ -85,7 +85,7 @@ struct ShortestPathTree {
   }
   template <class Archive>
   void serialize(Archive& archive, unsigned) {
-    archive & distances_known;
+    archive& distances_known;
   }
 };
 

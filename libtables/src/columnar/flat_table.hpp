@@ -33,8 +33,9 @@ class FlatTable {
   }
   [[nodiscard]] std::vector<FlatTable> tables(std::size_t field) const {
     std::vector<FlatTable> all;
-    for_each_element(field, sizeof(std::uint32_t),
-                     [&](std::size_t position) { all.push_back({bytes_, followed(position)}); });
+    for_each_element(field, sizeof(std::uint32_t), [&](std::size_t position) {
+      all.push_back({bytes_, followed(position)});
+    });
     return all;
   }
 

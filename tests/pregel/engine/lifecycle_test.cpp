@@ -146,11 +146,7 @@ struct Token {
   using Value = std::uint64_t; // superstep in which the token came
   using Message = std::uint64_t;
   static constexpr bool combine_in_any_order = kCombines;
-  static Message combine(Message a, Message b)
-    requires kCombines
-  {
-    return std::min(a, b);
-  }
+  static Message combine(Message a, Message b) requires kCombines { return std::min(a, b); }
   bool awake;
 
   void compute(Vertex<Token>& vertex, std::span<const Message> messages, Context& context) const {

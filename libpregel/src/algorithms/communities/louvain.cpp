@@ -34,8 +34,9 @@ class LevelProgram final : public PartProgram {
                const AlgorithmOptions& options, bool refines)
       : graph_(graph), team_(team), seed_(seed), asked_(options), refines_(refines) {
     nodes_.of = array_on_threads(team, graph.local_count, [](std::size_t v) { return static_cast<std::uint32_t>(v); });
-    places_ = array_on_threads(team, graph.local_count,
-                               [&](std::size_t v) { return Place{graph.slot_ids[v], graph.slot_ids[v]}; });
+    places_ = array_on_threads(team, graph.local_count, [&](std::size_t v) {
+      return Place{graph.slot_ids[v], graph.slot_ids[v]};
+    });
   }
 
   /// Of this rank's vertices, ascending: the smallest id in the community.

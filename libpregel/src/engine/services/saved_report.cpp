@@ -48,7 +48,7 @@ core::checkpoint::Table save_rows(const std::vector<SuperstepReport>& rows) {
 std::vector<SuperstepReport> load_rows(const core::checkpoint::Table& table) {
   std::vector<SuperstepReport> rows(table.rows());
   if (rows.empty()) return rows;
-  const auto read = [&]<class Member, class T>(const char* name, Member SuperstepReport::* member, T) {
+  const auto read = [&]<class Member, class T>(const char* name, Member SuperstepReport::*member, T) {
     for (std::size_t i = 0; const T cell : cells_of<T>(table, name)) rows[i++].*member = static_cast<Member>(cell);
   };
   for_each_column(read);
