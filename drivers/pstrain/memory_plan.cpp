@@ -112,7 +112,10 @@ template <class T>
 std::uint64_t make_room_for_training(const core::Communicator& comm, const PstrainOptions& o, const ps::Roles& roles,
                                      const ps::Model<T>& model, Data<T>& data) {
   ps::detail::JobExtras extras{.writes_model = !o.output.empty()};
-  if (data.test) extras.longest_test_row = data.test->volume.longest_row;
+  if (data.test) {
+    extras.test_rows = data.test->shape.rows;
+    extras.longest_test_row = data.test->volume.longest_row;
+  }
   MemoryNeed need = core::agree(comm, [&] {
     if (o.saved && o.saved->stored.is_sparse)
       extras.earlier_keys = static_cast<double>(ps::detail::count_stored_keys(o.from));

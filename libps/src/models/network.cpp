@@ -57,7 +57,7 @@ double Network<T>::flops_per_row() const noexcept {
 }
 
 template <class T>
-double Network<T>::scratch_bytes(std::size_t batch) const noexcept {
+double Network<T>::scratch_bytes(std::size_t batch, std::size_t evaluated) const noexcept {
   constexpr double kGradients = 3, kSpareRows = 8; // the latter for the layers' own memory
   double outputs = 0, widest = 0, scratch = 0;
   for (const Stage& stage : stages_) {
@@ -65,7 +65,8 @@ double Network<T>::scratch_bytes(std::size_t batch) const noexcept {
     widest = std::max(widest, static_cast<double>(stage.layer->outputs()));
     scratch += static_cast<double>(stage.layer->scratch());
   }
-  const auto trained = static_cast<double>(batch), rows = static_cast<double>(std::max(batch, kPieceRows));
+  const auto trained = static_cast<double>(batch),
+             rows = static_cast<double>(std::max(batch, std::min(evaluated, kPieceRows)));
   return (outputs * (rows + kSpareRows) + widest * (kGradients * trained + rows) + scratch) * sizeof(T);
 }
 

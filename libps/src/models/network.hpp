@@ -48,8 +48,8 @@ class Network final : public Model<T> {
   [[nodiscard]] Evaluation evaluate(std::span<const T> parameters, const Batch<T>& batch) override;
   void predict(std::span<const T> parameters, const Batch<T>& batch, std::span<T> output) override;
 
-  /// The most that it takes to train on batches of so many rows, and to evaluate.
-  [[nodiscard]] double scratch_bytes(std::size_t batch) const noexcept;
+  /// The most that it takes to train on batches of so many rows, and to evaluate so many.
+  [[nodiscard]] double scratch_bytes(std::size_t batch, std::size_t evaluated) const noexcept;
 
   /// From now on initialise() gives these, whatever the seed.
   void start_at(std::span<const double> parameters) { first_parameters_.assign(parameters.begin(), parameters.end()); }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <limits>
 
 #include "core/mpi/fault_tolerance.hpp"
 #include "models/network.hpp"
@@ -49,8 +50,9 @@ double rows_of_evaluation(bool has_table, double width) {
 }
 
 template <class T>
-double bytes_of_layers(const Model<T>& model, std::size_t batch) {
-  if (const auto* const network = dynamic_cast<const Network<T>*>(&model)) return network->scratch_bytes(batch);
+double bytes_of_layers(const Model<T>& model, std::size_t batch, std::size_t evaluated) {
+  if (const auto* const network = dynamic_cast<const Network<T>*>(&model))
+    return network->scratch_bytes(batch, evaluated);
   const double width = real(dynamic_cast<const SparseModel<T>&>(model).width());
   return std::max(real(batch), rows_of_evaluation(true, width)) * width * sizeof(T);
 }
@@ -133,7 +135,8 @@ class TrainingMemory {
     const double judged = if_true(stops_early(), std::min(kJudgedRows, share));
     double bytes =
         own_workers_ * (kBytesOfAShare + order + bytes_of_rows(batch) + if_true(is_on_disk_, kMebibyte / 2)) +
-        bytes_of_layers(model_, has_batches ? t_.batch : 1) + 2 * bytes_of_rows(evaluated) + bytes_of_rows(judged);
+        bytes_of_layers(model_, has_batches ? t_.batch : 1, std::max(data_.shape.rows, extras_.test_rows)) +
+        2 * bytes_of_rows(evaluated) + bytes_of_rows(judged);
     if (t_.sparse_table) {
       const auto compact = [&](double rows) {
         return bytes_of_compact_batches(entries_of(rows) + 1, data_.volume.keys + 1, kNumber, width_);
@@ -276,7 +279,7 @@ MemoryNeed memory_of_training(const TrainingSettings& settings, const Roles& rol
 template <class T>
 MemoryNeed memory_of_prediction(const Model<T>& model, double keys) {
   constexpr double kEntriesOfABlock = 1 << 19; // that RowDealer hands over
-  const double others = kBytesOfAnyModel + bytes_of_layers(model, 1);
+  const double others = kBytesOfAnyModel + bytes_of_layers(model, 1, std::numeric_limits<std::size_t>::max());
   const auto* const sparse = dynamic_cast<const SparseModel<T>*>(&model);
   if (sparse == nullptr)
     return {real(model.parameter_count()) * sizeof(T), real(model.parameter_count()) * sizeof(T) + others};

@@ -17,7 +17,8 @@ struct MemoryNeed {
 /// What a job does beside training.
 struct JobExtras {
   bool writes_model = false;
-  double earlier_keys = 0;     ///< of a sparse model that it goes on from
+  double earlier_keys = 0; ///< of a sparse model that it goes on from
+  std::size_t test_rows = 0;
   double longest_test_row = 0; ///< as in DataVolume
 };
 
