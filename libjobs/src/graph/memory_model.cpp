@@ -8,6 +8,9 @@
 
 #include "core/detail/threads/disk_memory.hpp"
 #include "engine/program/long_rows.hpp"
+#include "engine/program/option_effects.hpp"
+#include "graph_options/job_options.hpp"
+#include "io/formats/graph_writer.hpp"
 #include "pregel/detail/graph/arc_segments.hpp"
 #include "tables/output.hpp"
 
@@ -84,6 +87,14 @@ double building_bytes(const GraphShare& s, const pregel::GraphNeeds& needs, bool
 
 /// The graph that takes the changes. A stream also holds a batch's result and checkpoint.
 constexpr pregel::MemoryUse kOneBatch{25, 25, 80}, kStream{90, 55, 200};
+/// Queues and inboxes of a run without barriers, and what --log-messages saves of a superstep.
+constexpr pregel::MemoryUse kWithoutBarriers{72, 8, 32}, kLogging{40, 0, 16};
+
+pregel::MemoryUse least_of_mode(const PregelOptions& o, const AlgorithmChoice& choice) {
+  if (o.changes.any()) return o.changes.streams() ? kStream : kOneBatch;
+  if (chosen_form(o, choice) != nullptr) return kWithoutBarriers;
+  return o.log_messages ? kLogging : pregel::MemoryUse{};
+}
 
 /// What a run takes beside its graph, in bytes.
 struct RunMemory {
@@ -94,11 +105,12 @@ struct RunMemory {
   double result;  ///< what stays of the values
 };
 
-RunMemory run_memory(const PregelOptions& o, const pregel::Algorithm& row, const pregel::AlgorithmOptions& parameters,
+RunMemory run_memory(const PregelOptions& o, const AlgorithmChoice& choice, const pregel::AlgorithmOptions& parameters,
                      const GraphShare& s) {
   constexpr double kStayingBytesOfAVertex = 150;
+  const pregel::Algorithm& row = pregel::find_algorithm(choice.algorithm);
   const pregel::MemoryUse use = row.memory ? row.memory(parameters, s) : pregel::MemoryUse{};
-  const pregel::MemoryUse least = o.changes.streams() ? kStream : o.changes.any() ? kOneBatch : pregel::MemoryUse{};
+  const pregel::MemoryUse least = least_of_mode(o, choice);
   // Each thread has some buffers on huge pages. Without a combiner, it also holds the messages of one vertex.
   const double buffers = std::min(3.5 * kMegabyte * (s.threads - 1), 24 * s.edges);
   const double listed = row.capabilities.combines ? 0 : pregel::detail::arcs_of_longest_rows(s);
@@ -145,10 +157,9 @@ MemoryForecast graphs_and_runs(const JobShape& job, double near, bool counts_fur
                    .buffers = 2 * core::kLeastWindow,
                    .disk = whole_bytes(disk)};
   for (std::size_t step = 0; const AlgorithmChoice* choice : job.options.choices()) {
-    const pregel::Algorithm& row = pregel::find_algorithm(choice->algorithm);
     pregel::AlgorithmOptions with_sources = choice->parameters;
     if (!job.sources.empty()) with_sources.sources.resize(job.sources[step++]);
-    const RunMemory run = run_memory(job.options, row, with_sources, widest);
+    const RunMemory run = run_memory(job.options, *choice, with_sources, widest);
     const double values = run.values + (counts_further_bytes ? run.further : 0);
     // Where a share `near` of the edges joins near ids, a graph has communities, and the levels above it have fewer arcs.
     m.values = std::max(m.values, whole_bytes(values - run.copies * near / 2));
@@ -187,7 +198,8 @@ void add_preparation(const JobShape& job, const GraphShare& s, double edge_bytes
     m.disk = std::max(m.disk, whole_bytes(edge_bytes + s.edges * 32));
   }
   if (o.relabel != "none") tables = 96 * s.slots;
-  if (o.largest_component) { // a graph of its own, and the sizes of all components
+  // These build a graph of their own, and keep a component or an owner for each vertex.
+  if (o.largest_component || pregel::Partitioner::is_listed(partition_kind_of(o))) {
     const pregel::GraphNeeds needs{.path = pregel::MessagePath::both_ways};
     const GraphShare both_ways = share_of(job, needs, 0);
     tables = std::max(tables, 120 * both_ways.slots);
@@ -232,6 +244,27 @@ double row_group_bytes(const JobShape& job, const std::optional<IdCensus>& censu
   for (const AlgorithmChoice* choice : job.options.choices())
     most = std::max(most, row_group_bytes(job.options, *choice, s.vertices, name, carried));
   return most;
+}
+
+bool writes_graph(const PregelOptions& o) {
+  return pregel::holds_graph_and_results(o.joined) ||
+         std::ranges::any_of(o.choices(), [](const AlgorithmChoice* choice) {
+           return pregel::holds_graph_and_results(choice->output);
+         });
+}
+
+/// GraphML and GEXF are written from a second copy of the graph, a batch of nodes or edges at a time.
+void add_written_graph(const JobShape& job, const std::optional<IdCensus>& census, MemoryForecast& m) {
+  constexpr double kRowsOfABatch = 1 << 20, kBytesOfACell = 64;
+  const pregel::GraphNeeds needs{.weights = true, .push = false, .out_edges = true};
+  const GraphShare s = share_of(job, needs, 0);
+  const double name = census && census->key_bytes != 0 ? 16 + 2 * std::max(16.0, census->letters) : 0;
+  const double cells = 4 + static_cast<double>(m.output + m.columns) / 8 / std::max(1.0, s.vertices);
+  const double batch = std::min(kRowsOfABatch, std::max(s.vertices, s.edges)) * (kBytesOfACell * cells + 2 * name);
+  const std::uint64_t writing = m.names + whole_bytes(graph_bytes(s, needs, job.directed) + batch);
+  const std::uint64_t building = m.loading + whole_bytes(16 * s.edges);
+  m.output += std::max(building, writing) + 2 * job.size.reader_bytes;
+  m.least_output += m.loading_tables + whole_bytes(kTableBytes * s.slots) + 2 * job.size.reader_bytes;
 }
 
 MemoryForecast with_reader(const JobShape& job, MemoryForecast m) {
@@ -309,6 +342,7 @@ MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus
   const double group = row_group_bytes(job, census, s);
   const double groups = std::clamp((64 + 8 * s.threads) * kMegabyte, std::min(2, s.threads) * group, s.threads * group);
   m.least_output = m.output + whole_bytes(group);
+  if (writes_graph(o)) add_written_graph(job, census, m);
   m.output += whole_bytes(fetched + of_threads(4, 16) + groups);
   for (std::uint64_t* const bytes : {&m.loading, &m.values, &m.least_values})
     *bytes = whole_bytes(static_cast<double>(*bytes) * kDeviation);
@@ -317,10 +351,12 @@ MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus
 
 RunBytes bytes_of_run(const PregelOptions& options, const AlgorithmChoice& choice,
                       const pregel::AlgorithmOptions& parameters, const GraphShare& share, double name_bytes) {
-  const RunMemory run = run_memory(options, pregel::find_algorithm(choice.algorithm), parameters, share);
+  const RunMemory run = run_memory(options, choice, parameters, share);
   const double most = run.values + run.messages + run.further;
   const double group = row_group_bytes(options, choice, share.vertices, std::max(8.0, name_bytes), 0);
-  return {whole_bytes(most), whole_bytes((most - run.movable) * kDeviation), whole_bytes(run.result + group)};
+  const double second_graph = writes_graph(options) ? 2 * kTableBytes * share.slots : 0;
+  return {whole_bytes(most), whole_bytes((most - run.movable) * kDeviation),
+          whole_bytes(run.result + group + second_graph)};
 }
 
 } // namespace jobs
