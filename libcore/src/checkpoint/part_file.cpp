@@ -11,6 +11,7 @@
 
 #include "core/detail/checkpoint/store.hpp"
 #include "core/detail/checkpoint/table.hpp"
+#include "core/detail/threads/disk_memory.hpp"
 #include "core/detail/threads/memory_budget.hpp"
 #include "core/error.hpp"
 #include "new_file.hpp"
@@ -25,7 +26,10 @@ constexpr std::size_t kBlockBytes = std::size_t{256} << 10;
 
 template <class F>
 void for_each_block(std::size_t bytes, F&& block) {
-  for (std::size_t first = 0; first < bytes; first += kBlockBytes) block(first, std::min(kBlockBytes, bytes - first));
+  for (std::size_t first = 0; first < bytes; first += kBlockBytes) {
+    keep_memory_limit(); // the array may be on disk
+    block(first, std::min(kBlockBytes, bytes - first));
+  }
 }
 
 /// A dataset's place in the file.

@@ -14,6 +14,7 @@
 
 #include <fmt/format.h>
 
+#include "core/detail/threads/disk_memory.hpp"
 #include "core/error.hpp"
 #include "core/mpi/waiting.hpp"
 #include "core/threads/interruption.hpp"
@@ -162,7 +163,10 @@ void detail::touch_pages(std::byte* begin, std::byte* end) noexcept {
   constexpr std::size_t kPage = 4096; // the smallest there is: larger ones are written more than once
   const auto write = [](std::byte* at) { *static_cast<volatile std::byte*>(at) = std::byte{0}; };
   if (begin == end) return;
-  for (std::byte* at = begin; at < end; at += kPage) write(at);
+  for (std::byte* at = begin; at < end; at += kPage) {
+    if (static_cast<std::size_t>(at - begin) % kHugePage == 0) keep_memory_limit(); // the array may be on disk
+    write(at);
+  }
   write(end - 1);
 }
 

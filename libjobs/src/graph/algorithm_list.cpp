@@ -156,7 +156,7 @@ void AlgorithmList::refuse_by_forecast() {
   const Forecast found = own_forecast();
   if (found.need > refused)
     pregel::refuse_on_all_ranks(
-        core::broadcast_string(world(), refusal_of_limit(limit, found.need, "the job") + advice_on_input(found), 0));
+        core::broadcast_string(world(), refusal_of_limit(limit, found.need, "the job") + advice_of(found), 0));
 }
 
 void AlgorithmList::tell_of_disk() {

@@ -145,11 +145,7 @@ std::string refusal_of(const Forecast& f) {
         graph, core::bytes_text(bytes_to_allocate(f)), core::bytes_text(f.address_space.value_or(0)));
   const core::detail::ProcessLimit limit{f.available / static_cast<std::uint64_t>(f.ranks_here), f.is_limited,
                                          f.ranks_here};
-  std::string line = core::detail::refusal_of_limit(limit, f.need, "the job on " + graph) + advice_on_input(f);
-  if (!f.needs_edges.empty()) return line + fmt::format(" ({} needs edges in memory)", f.needs_edges);
-  if (!f.lack_of_disk.empty() && gains_by_disk(f, f.least, f.memory.peak()))
-    return line + "; the disk would help, but " + f.lack_of_disk;
-  return line;
+  return core::detail::refusal_of_limit(limit, f.need, "the job on " + graph) + advice_of(f);
 }
 
 /// The limit of a machine whose ranks need so much each.
@@ -262,10 +258,15 @@ Forecast forecast(const core::Communicator& comm, const JobToForecast& asked, co
   return f;
 }
 
-std::string advice_on_input(const Forecast& f) {
-  if (f.size.reader_bytes <= f.need / 3) return "";
-  return fmt::format("; reading this file takes up to {} at once, which CSV, or Parquet in small row groups, would not",
-                     core::bytes_text(f.size.reader_bytes));
+std::string advice_of(const Forecast& f) {
+  if (f.size.reader_bytes > f.need / 3)
+    return fmt::format(
+        "; reading this file takes up to {} at once, which CSV, or Parquet in small row groups, would not",
+        core::bytes_text(f.size.reader_bytes));
+  if (!f.needs_edges.empty()) return fmt::format(" ({} needs edges in memory)", f.needs_edges);
+  if (!f.lack_of_disk.empty() && gains_by_disk(f, f.least, f.memory.peak()))
+    return "; the disk would help, but " + f.lack_of_disk;
+  return "";
 }
 
 std::vector<std::string> lines_of(const Forecast& f) {

@@ -52,8 +52,8 @@ struct JobToForecast {
 [[nodiscard]] Forecast forecast(const core::Communicator& comm, const JobToForecast& job,
                                 core::ThreadTeam* team = nullptr);
 
-/// The end of a refusal, if the reader of the input takes much of the need; else empty. Local.
-[[nodiscard]] std::string advice_on_input(const Forecast& forecast);
+/// The end of a refusal: why the job needs so much, if a user can change that. Else empty. Local.
+[[nodiscard]] std::string advice_of(const Forecast& forecast);
 
 /// What --dry-run prints. Local.
 [[nodiscard]] std::vector<std::string> lines_of(const Forecast& forecast);

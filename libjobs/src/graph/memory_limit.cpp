@@ -101,8 +101,7 @@ std::unique_ptr<core::detail::FewerThreads> MemoryLimit::make_room_for(const Alg
       std::max(bytes_of_run(options_, choice, parameters, share, 0).most, alone.most) - alone.most;
   core::agree(*loaded.graph.comm, [&] { core::detail::make_room(alone.most); });
   core::detail::expect_need(core::detail::memory_in_use() + most_of_a_run_);
-  // The estimate may be three times too high, where a graph has few arcs for each vertex.
-  core::detail::require_room(*loaded.graph.comm, alone.on_disk / 3, alone.on_disk, choice.algorithm);
+  core::detail::require_room(*loaded.graph.comm, alone.surely, alone.on_disk, choice.algorithm);
   const std::uint64_t of_a_thread = further / static_cast<std::uint64_t>(std::max(1, team.size() - 1));
   return std::make_unique<core::detail::FewerThreads>(team, std::max(of_a_thread, room_for_pages(share)),
                                                       alone.most - std::min(alone.most, of_a_thread));

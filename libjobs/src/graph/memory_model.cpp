@@ -305,7 +305,7 @@ MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus
   const GraphShare s = share_of(job, job.graphs.front(), 0);
   const bool is_columnar = census && census->is_columnar;
   // Code that has not run yet, MPI's buffers and the rounds of exchanges, and what the heap keeps for each thread.
-  const double growth = (is_columnar ? 22 : 10) + (job.ranks == 1 ? 0 : 14) + 0.5 * s.threads;
+  const double growth = (is_columnar ? 26 : 14) + (job.ranks == 1 ? 0 : 14) + 0.5 * s.threads;
   m.process = std::max(m.process, resident + whole_bytes(growth * kMegabyte));
   m.buffers +=
       whole_bytes(((is_columnar ? 40 : 16) - (job.ranks == 1 ? 0 : 14)) * kMegabyte); // parts take the rounds' room
@@ -355,8 +355,11 @@ RunBytes bytes_of_run(const PregelOptions& options, const AlgorithmChoice& choic
   const double most = run.values + run.messages + run.further;
   const double group = row_group_bytes(options, choice, share.vertices, std::max(8.0, name_bytes), 0);
   const double second_graph = writes_graph(options) ? 2 * kTableBytes * share.slots : 0;
-  return {whole_bytes(most), whole_bytes((most - run.movable) * kDeviation),
-          whole_bytes(run.result + group + second_graph)};
+  return {.most = whole_bytes(most),
+          .on_disk = whole_bytes((most - run.movable) * kDeviation),
+          // The estimate may be three times too high, where a graph has few arcs for each vertex.
+          .surely = whole_bytes((run.values + run.messages - run.movable) / 3),
+          .output = whole_bytes(run.result + group + second_graph)};
 }
 
 } // namespace jobs

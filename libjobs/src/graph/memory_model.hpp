@@ -62,6 +62,7 @@ struct JobShape {
 struct RunBytes {
   std::uint64_t most = 0;
   std::uint64_t on_disk = 0; ///< what is left of that where memory is short
+  std::uint64_t surely = 0;  ///< a lower bound of that
   std::uint64_t output = 0;  ///< afterwards: its result, and the least that writing takes
 };
 /// A vertex's name has `name_bytes` in a file.

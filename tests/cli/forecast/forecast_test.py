@@ -138,11 +138,11 @@ class Limits(RefusalTest):
     def test_a_job_that_cannot_fit_is_refused(self):
         job = ["wcc", "--generate", "kron:scale=22"]
         self.expect_refusal([*job, *OUTPUTS, "--memory-limit", "300M"], re.compile(
-            r"^4194304 vertices and 67108864 edges take about \d+ MB with the edges on disk on 2 ranks, where --memory-limit allows "
-            "315 MB; take more machines, or --memory-limit off to try$"), ranks=(2,))
+            r"^the job on 4194304 vertices and 67108864 edges needs more memory than its limit of 315 MB for 2 ranks; "
+            r"--memory-limit \d+M would do$"), ranks=(2,))
         total = int(re.search(r"MemTotal: +(\d+)", pathlib.Path("/proc/meminfo").read_text()).group(1)) * 1024
         self.expect_refusal(["triangles", "--generate", f"er:n=1000,edges={int(0.9 * total / 8)}", *OUTPUTS],
-                            re.compile(r" edges take about [\d.]+ GB on 1 rank of a machine"), ranks=(1,))
+                            re.compile(r" edges needs more than the [\d.]+ GB of memory that its host has for it; take \d+G"), ranks=(1,))
 
     def test_the_graph_bounds_what_an_option_asks_for(self):
         (self.work / "g.txt").write_text("1 2\n1 2\n2 3\n", encoding="utf-8")
@@ -150,7 +150,7 @@ class Limits(RefusalTest):
         self.run_well("pregel", *every_match, "--graph", "g.txt", "--output", "r.txt", cwd=self.work)
         self.assertEqual([line.split()[:2] for line in (self.work / "r.txt").read_text().splitlines()], [["1", "3"], ["3", "1"]])
         self.run_well("pregel", *every_match, "--generate", "grid:rows=200,cols=200")
-        self.expect_refusal([*every_match, "--generate", "er:n=100000,edges=5000000"], re.compile(" edges take about "), ranks=(1,))
+        self.expect_refusal([*every_match, "--generate", "er:n=100000,edges=5000000"], re.compile(" edges needs more memory "), ranks=(1,))
 
     def test_ulimit_counts(self):
         small = ["wcc", "--generate", "chain:n=100"]

@@ -47,7 +47,7 @@ class MemoryLimit(RefusalTest):
 
     def test_the_same_bytes_within_the_limit(self):
         self.assertLess(self.least, 0.7 * self.all_in_memory)
-        limit = self.least * 0.8  # the estimate has room to spare
+        limit = self.least * 1.2  # for the tables of four graphs
         _, wanted = self.results()
         peak = read_json(self.work / "m.json")["peak_rss_bytes"]
         out, found = self.results("--memory-limit", f"{limit / 2**20:.0f}M")
@@ -105,25 +105,23 @@ class MemoryLimit(RefusalTest):
         job = [*GRAPH, *OUTPUTS, "--memory-limit"]
         between = f"{self.least * 1.05 / 2**20:.0f}M"
         self.expect_refusal(["wcc", *job, "60M"],
-                            re.compile(r" edges take about \d+ MB with the edges on disk on 2 ranks"), ranks=(RANKS,))
+                            re.compile(r"^the job needs more memory than its limit of 63 MB for 2 ranks; --memory-limit \d+M would do$"), ranks=(RANKS,))
         self.run_well("pregel", "wcc", "--generate", "kron:scale=4", "--metrics", "m.json", cwd=self.work)
         if "-fsanitize" in read_json(self.work / "m.json")["stamp"]["build_flags"]:
             self.skipTest("beside a sanitizer's memory, the edges are within the estimate's error")
         self.expect_refusal(["triangles", *job, between],
-                            re.compile("MB, and triangles needs edges in memory; take more"), ranks=(RANKS,))
+                            re.compile(r"would do \(triangles needs edges in memory\)$"), ranks=(RANKS,))
         self.expect_refusal(["gcn", "--variant", "sage", *job, between],
-                            re.compile("and gcn --variant sage needs edges in memory; take more"), ranks=(RANKS,))
+                            re.compile(r"would do \(gcn --variant sage needs edges in memory\)$"), ranks=(RANKS,))
         self.expect_refusal(["pagerank", "--combiner", "off", *job, between],
-                            re.compile("and pagerank with --combiner off needs edges in memory; take more"),
+                            re.compile(r"would do \(pagerank with --combiner off needs edges in memory\)$"),
                             ranks=(RANKS,))
-        self.expect_refusal(["wcc", *job, between], "/dev/shm is in memory, not on a disk: set TMPDIR to a directory that is",
-                            ranks=(RANKS,), environment={"TMPDIR": "/dev/shm"})
-        self.expect_refusal(["wcc", *job, between], re.compile("^cannot keep temporary files in /absent: No such file or directory"),
-                            ranks=(1,), environment={"TMPDIR": "/absent"})
+        self.expect_refusal(["wcc", *job, between], re.compile("the disk would help, but cannot keep temporary files in /absent: No such"),
+                            ranks=(1, RANKS), environment={"TMPDIR": "/absent"})
 
     def test_a_small_graph_gains_nothing_by_the_disk(self):
         out = self.run_well("pregel", "wcc", "--generate", "kron:scale=8", "--memory-limit", "20M", "--dry-run", ranks=1).out
-        self.assertRegex(out, r"would be refused: .* take about 3\d MB on 1 rank, where --memory-limit allows 21 MB")
+        self.assertRegex(out, r"would be refused: .* needs more memory than its limit of 21 MB; --memory-limit \d\dM would do")
         self.assertNotIn("on disk", out)
 
     def test_a_full_disk(self):

@@ -293,7 +293,7 @@ Algorithm cdlp_algorithm() {
           .memory =
               [](const AlgorithmOptions&, const GraphShare& share) {
                 const double sums = 64 * share.vertices; // of modularity
-                const double histograms = 88 * detail::arcs_of_longest_rows(share);
+                const double histograms = 88 * detail::neighbours_in_longest_rows(share);
                 return MemoryUse{.per_vertex = 24, .per_mirror = 32, .further = sums + histograms};
               },
           .run = propagate_labels,

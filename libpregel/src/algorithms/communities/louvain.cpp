@@ -165,7 +165,7 @@ Algorithm modularity_algorithm(std::string_view name, std::string_view summary, 
                 return MemoryUse{.per_vertex = 40,
                                  .per_edge = refines ? 70.0 : 55.0,
                                  .per_mirror = 170,
-                                 .further = GroupWeights::kBytesOfAGroup * detail::arcs_of_longest_rows(share)};
+                                 .further = GroupWeights::kBytesOfAGroup * detail::neighbours_in_longest_rows(share)};
               },
           .run = std::bind_front(run_levels, refines),
           .state_version = 2};

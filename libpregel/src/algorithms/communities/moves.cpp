@@ -49,7 +49,7 @@ class SequentialMover : MoveJudge {
   std::uint64_t visit_all(std::span<const std::uint32_t> order) {
     std::uint64_t moves = 0;
     for (std::size_t i = 0; i < order.size(); ++i) {
-      if (i % 256 == 0) core::interruption_point();
+      if (i % 64 == 0) core::interruption_point();
       prefetch_after(order, i);
       const std::uint32_t node = order[i];
       waiting_[node] = 0;

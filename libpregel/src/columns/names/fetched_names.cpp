@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
@@ -50,6 +51,9 @@ FetchedNames::FetchedNames(const core::Communicator& comm, const NameDirectory& 
 
   const detail::NameList& mine = directory.local_list();
   detail::NameList answers = core::agree(comm, [&] {
+    // One rank may have the names that all others want.
+    std::optional<core::detail::OnDiskIfShort> on_disk;
+    if (asked.size() > wanted.size() + wanted.size() / 4) on_disk.emplace();
     return with_key_of(mine.form, [&]<class Key>(Key) {
       const auto key_at = [&](std::size_t i) { return mine.key_at<Key>(asked[i]); };
       return detail::NameList::of(mine.form, asked.size(), key_at, team);

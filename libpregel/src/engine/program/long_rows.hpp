@@ -15,4 +15,9 @@ namespace pregel::detail {
   return std::min(share.arcs, share.longest_row + std::min(others * share.longest_row, std::sqrt(others * squares)));
 }
 
+/// The same for buffers that hold each neighbour once. Local.
+[[nodiscard]] inline double neighbours_in_longest_rows(const GraphShare& share) {
+  return std::min(arcs_of_longest_rows(share), share.threads * share.slots);
+}
+
 } // namespace pregel::detail

@@ -87,7 +87,6 @@ void fill_rows(const Rows<std::uint32_t>& sorted, const Ordinals& ordinals, cons
                 a = last; // arcs before `last` have been copied, those before `a` have their slots
   for (std::uint32_t v = begin; v < end; ++v) {
     if (v % kRowsBetweenChecks == 0) {
-      core::keep_memory_limit();
       core::interruption_point();
     }
     if (end - v > 2 * kRowsAhead) {
@@ -317,7 +316,11 @@ std::vector<std::uint32_t> count_sources(std::span<const Source> sources, std::s
       return source_of(a);
     };
     const std::size_t end = bounds[t + 1], tail = end - std::min(end - bounds[t], kArcsAhead);
-    core::in_batches(bounds[t], tail, read_ahead, use);
+    constexpr std::size_t kArcsBetweenChecks = 1 << 17;
+    for (std::size_t first = bounds[t]; first < tail; first += kArcsBetweenChecks) {
+      core::interruption_point();
+      core::in_batches(first, std::min(tail, first + kArcsBetweenChecks), read_ahead, use);
+    }
     for (std::size_t a = tail; a < end; ++a) use(a, source_of(a));
   });
   on_shares(team, count, [&](std::size_t begin, std::size_t end) {

@@ -79,13 +79,13 @@ void read_weights(const StoredPart& part, const char* name, std::size_t entries,
 /// The largest of `entries`, 0 if there are none; on all threads.
 template <class T>
 std::uint64_t largest_of(core::ThreadTeam& team, std::span<const T> entries) {
-  const std::vector<std::size_t> bounds = core::even_bounds(entries.size(), team.size());
+  constexpr std::size_t kBlock = 1 << 17;
   std::vector<std::uint64_t> largest(static_cast<std::size_t>(team.size()), 0);
-  team.run([&](int thread) {
-    const auto t = static_cast<std::size_t>(thread);
+  team.for_blocks(entries.size(), kBlock, [&](int thread, std::size_t begin, std::size_t end) {
     T most{};
-    for (const T entry : entries.subspan(bounds[t], bounds[t + 1] - bounds[t])) most = std::max(most, entry);
-    largest[t] = static_cast<std::uint64_t>(most);
+    for (const T entry : entries.subspan(begin, end - begin)) most = std::max(most, entry);
+    std::uint64_t& of_thread = largest[static_cast<std::size_t>(thread)];
+    of_thread = std::max(of_thread, static_cast<std::uint64_t>(most));
   });
   return std::ranges::max(largest);
 }
