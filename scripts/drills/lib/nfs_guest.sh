@@ -79,7 +79,7 @@ resume() {
 }
 
 # The edges of this job take 24 MB on disk.
-spilling=(pregel pagerank --iterations 2 --graph "$inputs/dense" --threads 1 --memory-limit 36M --temp-dir /drill/temp)
+spilling=(pregel pagerank --iterations 2 --graph "$inputs/dense" --threads 1 --memory-limit 56M --temp-dir /drill/temp)
 
 within_quota() {
   "${spilling[@]}" --output dense.txt | grep "edges are on disk" && cmp dense.txt "$inputs/dense.txt"

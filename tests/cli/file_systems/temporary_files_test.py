@@ -13,16 +13,18 @@ from releases import HAS_PACKAGE, PACKAGE, interpreter
 from superstep_cli import BIN, CliTest, Finished, main, read_json, run
 
 LIMIT = "--threads 1 --memory-limit"
-DENSE = "pagerank --iterations 2 --generate er:n=20000,edges=1500000"
+DENSE = "pagerank --iterations 2 --generate er:n=20000,edges=6000000"
 PREPARED = "pagerank --iterations 2 --graph ../prepared"
 CARRIED = "degree --graph ../few.csv --vertices ../notes.csv --vertex-columns id,note"
 NAMED = "wcc --graph ../names.csv"
 SAVING = "--checkpoint-dir ck --checkpoint-every 1"
 TWO_RUNS = """
 import superstep
+superstep.size()
 for _ in range(2):
+    limit = int(open("/proc/self/statm").read().split()[1]) * 4096 + 40 * 2**20
     try:
-        superstep.Graph.read("../prepared", memory_limit="36M", threads=1).pagerank(iterations=2)
+        superstep.Graph.read("../prepared", memory_limit=limit, threads=1).pagerank(iterations=2)
         print("finished")
     except superstep.Error as error:
         print(type(error).__name__, error)
@@ -38,9 +40,9 @@ class SpillingTest(CliTest):
         cls.addClassCleanup(folder.cleanup)
         cls.inputs = pathlib.Path(folder.name)
         (cls.inputs / "few.csv").write_text("source,target\n1,2\n3,2\n")
-        notes = (f"{v},note {v:0195}\n" for v in range(30_000))
+        notes = (f"{v},note {v:0195}\n" for v in range(120_000))
         (cls.inputs / "notes.csv").write_text("id,note\n" + "".join(notes))
-        edges = (f"a{v:0199},a{v * v % 40_000:0199}\n" for v in range(40_000))
+        edges = (f"a{v:0199},a{v * v % 120_000:0199}\n" for v in range(120_000))
         (cls.inputs / "names.csv").write_text("source,target\n" + "".join(edges))
         rows = (f"{r % 7},{r % 11},{r % 2}\n" for r in range(30_000))
         (cls.inputs / "rows.csv").write_text("a,b,label\n" + "".join(rows))
@@ -92,22 +94,22 @@ class LateWrites(SpillingTest):
                     self.assertEqual(list(self.work.glob("out*")), [])
 
     def test_a_prepared_graph(self):
-        self.expect_failures(f"pregel {PREPARED} {LIMIT} 36M --output out.csv", "nfs ext4 overlay")
+        self.expect_failures(f"pregel {PREPARED} {LIMIT} 60M --output out.csv", "nfs ext4 overlay")
 
     def test_a_checkpoint_is_not_written(self):
-        self.expect_failures(f"pregel {DENSE} {LIMIT} 36M {SAVING} --output out.csv", "ext4")
+        self.expect_failures(f"pregel {DENSE} {LIMIT} 60M {SAVING} --output out.csv", "ext4")
 
     def test_a_graph_is_not_saved(self):
-        self.expect_failures(f"pregel {DENSE} {LIMIT} 36M --save-graph saved --output out.csv", "overlay")
+        self.expect_failures(f"pregel {DENSE} {LIMIT} 60M --save-graph saved --output out.csv", "overlay")
 
     def test_a_resumed_graph(self):
-        self.expect_failures(f"pregel pagerank --iterations 2 {LIMIT} 30M {SAVING} --resume --output out.csv")
+        self.expect_failures(f"pregel pagerank --iterations 2 {LIMIT} 60M {SAVING} --resume --output out.csv")
 
     def test_names(self):
-        self.expect_failures(f"pregel {NAMED} {LIMIT} 30M --output out.csv")
+        self.expect_failures(f"pregel {NAMED} {LIMIT} 60M --output out.csv")
 
     def test_carried_columns_on_another_rank(self):
-        self.expect_failures(f"pregel {CARRIED} {LIMIT} 55M --output out.csv", "overlay", ranks=2)
+        self.expect_failures(f"pregel {CARRIED} {LIMIT} 120M --output out.csv", "overlay", ranks=2)
 
     def test_streamed_training_data(self):
         self.expect_failures("pstrain logistic --data ../rows.csv --epochs 1 --row-bytes 75000 --output out.h5", "nfs overlay")
@@ -133,7 +135,7 @@ class MappedBuffers(SpillingTest):
                     f"pagerank --iterations 2 {SAVING} --resume"):
             with self.subTest(job):
                 results = []
-                for limit, ranks in ("off", 1), ("68M" if job == PREPARED else "55M", 2):
+                for limit, ranks in ("off", 1), ("120M", 2):
                     words = f"pregel {job} {LIMIT} {limit} --output out.csv --metrics m.json"
                     finished = self.run_with("mapped_buffers", words, ranks, MAPPED_ROOT=self.inputs)
                     self.assertEqual(finished.code, 0, str(finished))
