@@ -4,6 +4,8 @@ A run must keep its limit, and give the unlimited bytes or exit code 2 with a li
 exceed the estimate of --dry-run, and must reach 0.4 of it from 300 MB on. Sizes are in MiB. Needs NumPy.
 """
 
+from __future__ import annotations
+
 import argparse
 import dataclasses
 import hashlib
@@ -110,9 +112,11 @@ class Case:
                 raise RunFailed(f"{words}: no limit is named: {cost['messages']}")
             return Run(peak, cost["seconds"], None, int(named[1]) * (1024 if named[2] == "G" else 1))
         with self.output.open("rb") as result:
-            checksum = hashlib.file_digest(result, "sha1").digest()
+            checksum = hashlib.sha1()
+            while block := result.read(MIB):
+                checksum.update(block)
         self.output.unlink()
-        return Run(peak, cost["seconds"], checksum, None)
+        return Run(peak, cost["seconds"], checksum.digest(), None)
 
     def estimate(self) -> float:
         if "--serialisable" in self.command:  # --dry-run refuses modes without barriers

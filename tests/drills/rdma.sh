@@ -35,7 +35,7 @@ truncate -s 1G disk.img
 mkfs.ext4 -q -O ^has_journal -E lazy_itable_init=0 disk.img
 
 printf 'source,target\n1,2\n3,2\n' >edges.csv
-awk 'BEGIN { print "id,note"; for (v = 0; v < 30000; v++) printf "%d,note %0195d\n", v, v }' >vertices.csv
+awk 'BEGIN { print "id,note"; for (v = 0; v < 120000; v++) printf "%d,note %0195d\n", v, v }' >vertices.csv
 job=(degree --graph edges.csv --vertices vertices.csv --vertex-columns "id,note" --threads 1)
 "$bin/pregel" "${job[@]}" --quiet --output here.csv
 
@@ -66,7 +66,7 @@ export OMPI_ALLOW_RUN_AS_ROOT=1 OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1 OMPI_MCA_mpi_yi
 export OMPI_MCA_plm_rsh_agent=/drill/agent PRTE_MCA_plm_ssh_agent=/drill/agent
 export OMPI_MCA_pml=cm OMPI_MCA_mtl=ofi OMPI_MCA_btl=self OMPI_MCA_osc=^ucx FI_PROVIDER='verbs;ofi_rxm' FI_UNIVERSE_SIZE=4
 export OMPI_MCA_mtl_ofi_provider_include=\$FI_PROVIDER OMPI_MCA_opal_common_ofi_provider_include=\$FI_PROVIDER
-timeout 900 mpirun --bind-to none --host 127.0.0.2,127.0.0.3 pregel ${job[*]@Q} --memory-limit 55M \\
+timeout 900 mpirun --bind-to none --host 127.0.0.2,127.0.0.3 pregel ${job[*]@Q} --memory-limit 120M \\
   --output /var/tmp/there.csv 2>&1 | cat
 echo "packets over verbs: \$(cat /sys/class/infiniband/rxe0/ports/1/hw_counters/sent_pkts)"
 cmp here.csv /var/tmp/there.csv && echo "the results are equal"

@@ -170,6 +170,16 @@ MemoryForecast graphs_and_runs(const JobShape& job, double near, bool counts_fur
   return m;
 }
 
+/// The sorter of each thread has an open block and a stage for each bucket. To keep arcs of dense ids in 32 bits, it takes up
+/// to 2^14 buckets (radix_sort.hpp). The thread that sorts the row of a hub holds it twice more.
+double bucket_bytes(const GraphShare& s, std::uint64_t largest_id) {
+  constexpr int kMostBits = 14;
+  constexpr double kBytesOfABucket = 1024 + 128, kLeastArcsOfAnId = 5;
+  const int bits = 2 * static_cast<int>(std::bit_width(largest_id)) - 32;
+  const bool has_many = bits <= kMostBits && s.arcs >= kLeastArcsOfAnId * static_cast<double>(largest_id);
+  return (has_many ? s.threads * std::ldexp(kBytesOfABucket, bits) : 0) + 16 * s.longest_row;
+}
+
 /// Of a table that doubles when it is three quarters full.
 double slots_for(double keys) {
   return static_cast<double>(std::bit_ceil(whole_bytes(keys * 4 / 3) + 1));
@@ -320,7 +330,8 @@ MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus
   // Arcs of dense ids are sorted as they arrive. Others wait in an array for each thread, which has huge pages at any size.
   const bool ids_are_dense = s.arcs >= 6 * static_cast<double>(job.size.vertices);
   const double sorters =
-      has_larger_buffers ? of_threads(6, ids_are_dense ? 48 : 240) : of_threads(4, ids_are_dense ? 20 : 160);
+      (has_larger_buffers ? of_threads(6, ids_are_dense ? 48 : 240) : of_threads(4, ids_are_dense ? 20 : 160)) +
+      bucket_bytes(s, std::max(job.size.vertices, census ? census->largest_id : 0));
   const bool has_wide_ids = census && census->largest_id >> 32U != 0;
   const double edge_bytes = s.edges * ((has_wide_ids ? 16 : 8) + (job.size.weighted ? 8 : 0));
   const double readers =
