@@ -168,6 +168,17 @@ class Budget {
     return drop_pages();
   }
 
+  /// Needs either mutex.
+  void end_job_near_limit(ResidentMemory now) const {
+    unseen_bytes = 0; // memory has also been taken in small pieces
+    const std::uint64_t used = without_arrays(now), margin = last_reserve_of(share.bytes);
+    if (allows(used, margin)) return;
+    const bool has_used_disk = is_short || !lack_of_disk_.empty();
+    if (has_used_disk) need_at_ceiling = used;
+    const detail::LastResort end = last_resort;
+    if (end != nullptr && !allows(used, margin / 2)) end(refusal(used));
+  }
+
  private:
   [[nodiscard]] std::uint64_t without_arrays(ResidentMemory now) const {
     return now.anonymous + std::min<std::uint64_t>(now.shared, other_shared_);
@@ -212,7 +223,7 @@ class Budget {
       if (limits_set_.load() != seen) continue;
       std::chrono::microseconds pause{0}; // without an end
       if (limit_bytes != kNoLimit) {
-        end_job_near_limit(without_arrays(now));
+        end_job_near_limit(now);
         pause = pause_at(now.total());
       }
       lock.unlock();
@@ -238,15 +249,6 @@ class Budget {
   } catch (...) { // a full disk, for the thread that needs room next
     failure_ = std::current_exception();
     return resident_memory();
-  }
-
-  void end_job_near_limit(std::uint64_t used) const {
-    const std::uint64_t margin = last_reserve_of(share.bytes);
-    if (allows(used, margin)) return;
-    const bool has_used_disk = is_short || !lack_of_disk_.empty();
-    if (has_used_disk) need_at_ceiling = used;
-    const detail::LastResort end = last_resort;
-    if (end != nullptr && !allows(used, margin / 2)) end(refusal(used));
   }
 
   std::mutex mutex_of_share_; // `share` and lack_of_disk_ are written under both mutexes, and read under either
@@ -288,7 +290,7 @@ void keep_memory_limit() {
   if (!is_due()) return;
   with_budget([&](Budget& b) {
     if (!is_due()) return;
-    (void)b.trim(0);
+    b.end_job_near_limit(b.trim(0));
     b.next_look = BudgetClock::now() + kBetweenLooks;
   });
 }

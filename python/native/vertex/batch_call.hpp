@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/detail/threads/batches.hpp"
+#include "core/detail/threads/disk_memory.hpp"
 #include "core/threads/process_limit.hpp"
 #include "pregel/detail/engine/pull.hpp"
 #include "pregel/detail/engine/rank_run.hpp"
@@ -187,7 +188,8 @@ struct BatchCall {
   }
 
   [[gnu::noinline]] void compute(Inboxes inboxes, const M* messages) const {
-    core::detail::require_limit_kept(); // values grow in small pieces
+    core::keep_memory_limit(); // values grow in small pieces
+    core::detail::require_limit_kept();
     Batch<M>& batch = worker.batch;
     VertexProgram& program = run.program;
     VertexCall call; // NOLINT(*-member-init): with braces, GCC clears the scratch too
