@@ -78,6 +78,7 @@ class Budget {
   void set_limit(detail::ProcessLimit limit) {
     const std::scoped_lock lock(mutex_of_share_);
     promised_ = 0;
+    code_bytes_ = other_shared_;
     share = std::move(limit);
     limit_bytes = share.bytes;
     need_at_ceiling = 0;
@@ -145,10 +146,13 @@ class Budget {
       lack_of_disk_ = error.what();
       return false;
     }
-    (void)in_use();
     is_short = true;
     next_look = BudgetClock::time_point(); // other threads wait in keep_memory_limit()
     give_back_unused_memory();
+    constexpr std::uint64_t kCodeThatReturns = 8 * kMebibyte;
+    arrays.drop_pages();
+    const std::uint64_t shared = resident_memory().shared;
+    code_bytes_ = shared - std::min(shared, resident_shared_memory()) + kCodeThatReturns;
     drop_pages();
     move_to_disk(nullptr);
     return true;
@@ -196,8 +200,8 @@ class Budget {
   ResidentMemory drop_pages() {
     arrays.drop_pages();
     const ResidentMemory now = resident_memory();
-    // If this thread has not run for a while, others have mapped pages again. A real growth shows in every measurement.
-    other_shared_ = std::min(now.shared, other_shared_ + kMebibyte);
+    // Other threads may have mapped pages again already, so the pages of files count only as far as they can be code.
+    other_shared_ = std::min(now.shared, code_bytes_ + resident_shared_memory());
     return now;
   }
 
@@ -255,6 +259,7 @@ class Budget {
   WakingWord limits_set_;
   pid_t watched_process_ = 0;
   std::string lack_of_disk_;                    // why the folder for temporary files is of no use
+  std::uint64_t code_bytes_ = 0;                // the most that files other than arrays are taken to have resident
   std::uint64_t promised_ = 0;                  // the memory in use once the admitted blocks are written
   std::thread::id promised_to_;                 // the thread of all these blocks, if they have one
   std::atomic<std::uint64_t> other_shared_ = 0; // resident bytes of files that are no arrays, when that was last known

@@ -55,6 +55,14 @@ ResidentMemory resident_memory(pid_t process) noexcept {
   return {(pages[1] - std::min(pages[1], pages[2])) * page, pages[2] * page};
 }
 
+std::uint64_t resident_shared_memory() {
+  std::ifstream status("/proc/self/status");
+  std::uint64_t kibibytes = 0;
+  for (std::string key; status >> key; std::getline(status, key))
+    if (key == "RssShmem:" && status >> kibibytes) break;
+  return kibibytes * 1024;
+}
+
 void give_back_unused_memory() {
   (void)mallopt(M_MMAP_THRESHOLD, 256 << 10);
   (void)malloc_trim(0);

@@ -18,6 +18,9 @@ struct ResidentMemory {
 /// Of this process, or of another one. Takes some microseconds. Zeros where the system does not say.
 [[nodiscard]] ResidentMemory resident_memory(pid_t process = 0) noexcept;
 
+/// Of ResidentMemory::shared, what is no file on a disk, such as the buffers of MPI.
+[[nodiscard]] std::uint64_t resident_shared_memory();
+
 /// Gives back the free part of the heap, from now on at once, and the pages of the program that are as in its files.
 void give_back_unused_memory();
 

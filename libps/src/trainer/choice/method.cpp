@@ -61,7 +61,7 @@ void measure_rows(const Examples<T>& rows, DataTraits& traits) {
   const auto root_mean = [&](double sum) {
     return sum > 0 && std::isfinite(sum) ? std::sqrt(sum / static_cast<double>(rows.rows)) : 1;
   };
-  traits.entries = rows.is_sparse() ? entries / rows.rows : rows.features;
+  traits.entries = rows.is_sparse() ? entries / std::max<std::size_t>(1, rows.rows) : rows.features;
   traits.row_length = root_mean(squares);
   traits.label_size = root_mean(of_labels);
 }
