@@ -17,7 +17,6 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import numpy as np
-from numpy.typing import NDArray
 from runner.benchmark import Benchmark, Option
 from runner.costs import costs
 from runner.launch import RunFailed, program, run
@@ -35,7 +34,7 @@ OPTIONS = {
 }
 
 
-def digits_of(numbers: NDArray[np.int64]) -> NDArray[np.uint8]:
+def digits_of(numbers: np.ndarray) -> np.ndarray:
     """A row for each number, with zero bytes in place of leading zeros."""
     heads = numbers[:, None].astype(np.uint32) // 10 ** np.arange(8, -1, -1, dtype=np.uint32)
     digits = (heads % 10 + ord("0")).astype(np.uint8)
@@ -43,7 +42,7 @@ def digits_of(numbers: NDArray[np.int64]) -> NDArray[np.uint8]:
     return digits
 
 
-def lines_of(*cells: str | NDArray[np.int64]) -> bytes:
+def lines_of(*cells: str | np.ndarray) -> bytes:
     rows = next(len(cell) for cell in cells if not isinstance(cell, str))
     text = np.hstack([np.tile(np.frombuffer(cell.encode(), np.uint8), (rows, 1)) if isinstance(cell, str) else digits_of(cell)
                       for cell in cells])

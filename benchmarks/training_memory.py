@@ -19,7 +19,6 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
-from numpy.typing import NDArray
 from runner.benchmark import Benchmark, Option
 from runner.launch import RunFailed, on_ranks, program, run, started
 from runner.tables import print_head, print_row
@@ -80,7 +79,7 @@ def listed_in_help(options: argparse.Namespace, heading: str) -> list[str]:
 
 def write_table(path: Path, rows: int, values: Sequence[int], prefix: str = "", classes: int = 2, seed: int = 1) -> None:
     """Column c has so many `values`, behind the prefix. The label follows the last two."""
-    def text_of(numbers: NDArray[np.int64], most: int, before: str) -> NDArray[np.uint8]:
+    def text_of(numbers: np.ndarray, most: int, before: str) -> np.ndarray:
         digits = numbers[:, None] // 10 ** np.arange(len(str(most - 1)) - 1, -1, -1) % 10 + ord("0")
         return np.hstack([np.tile(np.frombuffer(before.encode(), np.uint8), (len(numbers), 1)), digits.astype(np.uint8)])
 

@@ -3,8 +3,10 @@
 #include <cstring>
 
 #include "columns/column_making.hpp"
+#include "core/detail/threads/disk_memory.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/threads/process_limit.hpp"
 #include "object_memory.hpp"
 #include "pregel/algorithms/run_program.hpp"
 #include "pregel/engine/serialization.hpp"
@@ -134,12 +136,18 @@ double ProgramRun::priority(const void* message) const noexcept {
 
 void ProgramRun::add_row(pregel::GlobalId id, std::string_view row) {
   final_values.ids.push_back(id);
-  if (words_of_rows_.empty()) return bytes_of_rows_.add(row);
+  if (words_of_rows_.empty()) {
+    const auto& bytes = bytes_of_rows_.bytes;
+    if (bytes.size() + row.size() > bytes.capacity()) core::detail::require_memory(bytes.size()); // they are copied
+    return bytes_of_rows_.add(row);
+  }
   for (std::size_t w = 0; w < words_of_rows_.size(); ++w)
     std::memcpy(&words_of_rows_[w].emplace_back(), &row[w * sizeof(std::int64_t)], sizeof(std::int64_t));
 }
 
 void ProgramRun::add_rows_of(std::span<const pregel::detail::Inbox> vertices) {
+  core::keep_memory_limit(); // the rows grow in small pieces
+  core::detail::require_limit_kept();
   VertexCall call{};
   call.run = &frame;
   call.owner = this;
