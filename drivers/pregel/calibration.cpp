@@ -110,6 +110,7 @@ std::uint64_t own_sources(const pregel::AlgorithmOptions& options, std::uint64_t
 AlgorithmTime measure(const core::Communicator& comm, core::ThreadTeam& team, const pregel::Algorithm& algorithm,
                       const AlgorithmChoice& choice, const pregel::DistributedGraph& graph, double ratio,
                       std::uint64_t sources) {
+  if (algorithm.reads.vertex_table) return {choice.algorithm, std::nullopt, "it depends on the table of vertices"};
   pregel::AlgorithmOptions options = algorithm_options_of(choice);
   if (const auto iterations = options.given(pregel::option::kIterations))
     options.set(pregel::option::kIterations, std::min(*iterations, kMostIterations));

@@ -339,7 +339,7 @@ def relay(vertex, messages, context):
 
 relay(superstep.Graph.generate("chain:n=2"))
 graph = superstep.Graph.generate("er:n=8000,edges=200000", directed=False)
-for limit in peak() + 100 * 2**20, "off":
+for limit in peak() + 60 * 2**20, "off":
     before = peak()
     result = relay(graph, memory_limit=limit)
     print(result.values.sum(), result.report["messages_sent"], peak() - before)
@@ -349,4 +349,4 @@ for limit in peak() + 100 * 2**20, "off":
 def test_messages_are_small_and_keep_the_memory_limit(python):
     (limited, _, within_limit), (unlimited, messages, beyond) = (map(int, line.split()) for line in python("-c", RELAY).out.splitlines())
     assert limited == unlimited
-    assert within_limit < 100 * 2**20 < within_limit + beyond < 20 * messages
+    assert within_limit < 60 * 2**20 < beyond < 20 * messages - within_limit

@@ -66,6 +66,16 @@ class KeptLimit(CliTest):
             with self.subTest(job):
                 self.expect_estimate_and_limit(f"{job} --generate er:n=40000,edges=200000 --threads 2")
 
+    def test_features_and_classes(self):
+        rows = (f"{v},class{v % 20},{v % 7 + 1},{v % 11 + 1}\n" for v in range(100_000))
+        (self.work / "vertices.csv").write_text("id,label,x,y\n" + "".join(rows), encoding="ascii")
+        (self.work / "edges.txt").write_text("".join(f"{v} {(v * 7919 + 1) % 100_000}\n" for v in range(100_000)), encoding="ascii")
+        estimate = self.run_well("graphlearn", "classify", "--graph", "edges.txt", "--vertices", "vertices.csv", "--threads", 2,
+                                 "--output", "r.csv", "--dry-run", cwd=self.work).out
+        self.run_well("graphlearn", "classify", "--graph", "edges.txt", "--vertices", "vertices.csv", "--threads", 2, "--epochs", 2,
+                      "--output", "r.csv", "--metrics", "m.json", cwd=self.work)
+        self.assertLessEqual(read_json(self.work / "m.json")["peak_rss_bytes"], int(re.search(r"at most (\d+) MB", estimate)[1]) * 1e6)
+
     def test_columns_for_many_sources_are_refused_before_loading(self):
         (self.work / "sources.txt").write_text("".join(f"{v}\n" for v in range(100_000)), encoding="ascii")
         job = "bfs --generate chain:n=200000 --sources sources.txt --sources-as columns --memory-limit 8G"
