@@ -23,8 +23,10 @@ class RankConvergence {
 
   /// Whether a run ends whose largest change of a rank was `change`.
   [[nodiscard]] bool is_reached(double change, std::uint64_t superstep) const {
-    return change < (superstep <= enough_updates_ ? tolerance_ : tolerance_of_rounding_);
+    return change < (is_early(superstep) ? tolerance_ : tolerance_of_rounding_);
   }
+  /// Whether exact ranks could still change by more than the tolerance.
+  [[nodiscard]] bool is_early(std::uint64_t superstep) const { return superstep <= enough_updates_; }
 
  private:
   double tolerance_, tolerance_of_rounding_;

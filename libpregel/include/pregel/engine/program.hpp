@@ -54,6 +54,8 @@
 #include <span>
 #include <type_traits>
 
+#include "pregel/detail/graph/input/types.hpp"
+
 namespace boost::archive {
 class binary_oarchive;
 class binary_iarchive;
@@ -145,6 +147,7 @@ struct VertexArrays {
   std::span<const std::uint32_t> degrees; ///< as Vertex::degree()
   std::span<const ReceivedOf<P>> folded;  ///< its messages; neutral() if it has none
   std::span<typename P::Message> sent;    ///< to be set
+  LocalId first{};                        ///< the first of the vertices
 };
 template <class P>
 concept ComputesArrays =

@@ -7,9 +7,11 @@
 // - Undirected graphs use Lanczos' method, which needs about the square root of those supersteps. It runs twice instead of
 //   keeping its basis: first for the tridiagonal matrix, then to add up the basis by that matrix's eigenvector.
 // Both end when |Ax - lambda x| < tolerance * lambda. Rows are summed in the order of ids and inner products exactly.
+#include <array>
 #include <cmath>
 #include <cstring>
 
+#include "algorithms/block_sum.hpp"
 #include "algorithms/edge_weights.hpp"
 #include "algorithms/kernel_support.hpp"
 #include "pregel/part/part_program.hpp"
@@ -133,10 +135,13 @@ class Eigenvector final : public PartProgram {
     part.update_mirrors(vector_);
     const Rows<Slot>& arcs = graph_.in_arcs;
     arcs.weights.visit([&](auto weights) {
-      for_vertices(part, [&](std::size_t v) {
+      const Slot* const senders = arcs.entries.data();
+      for_vertices(part, [&, senders, weights, vector = vector_.data(), last = arcs.entries.size() - 1](std::size_t v) {
         double total = 0;
-        for (std::uint64_t a = arcs.offsets[v]; a < arcs.offsets[v + 1]; ++a)
-          total += static_cast<double>(weights[a]) * vector_[index(arcs.entries[a])];
+        for (std::uint64_t a = arcs.offsets[v], end = arcs.offsets[v + 1]; a < end; a = detail::opaque(a + 1)) {
+          __builtin_prefetch(vector + index(senders[std::min(a + detail::kArcsAhead, last)]), 0, 2);
+          total += static_cast<double>(weights[a]) * vector[index(senders[a])];
+        }
         values[v].previous = total * scale_ - beta * values[v].previous;
       });
     });
@@ -153,7 +158,12 @@ class Eigenvector final : public PartProgram {
     std::vector<core::ExactSum> sums(static_cast<std::size_t>(part.team().size()));
     part.for_blocks(values.size(), 4096, [&](int thread, std::size_t begin, std::size_t end) {
       core::ExactSum block;
-      for (std::size_t v = begin; v < end; ++v) block.add(term(values[v]));
+      std::array<double, kTermsOfABlock> terms; // NOLINT(*-member-init)
+      for (std::size_t count = 0; begin < end; begin += count) {
+        count = std::min(terms.size(), end - begin);
+        for (std::size_t i = 0; i < count; ++i) terms[i] = term(values[begin + i]);
+        add_block(std::span(terms).first(count), [&](double sum) { block.add(sum); });
+      }
       sums[static_cast<std::size_t>(thread)].merge(block);
     });
     for (std::size_t thread = 1; thread < sums.size(); ++thread) sums[0].merge(sums[thread]);

@@ -44,6 +44,18 @@ struct Katz {
     context.aggregate(largest, walks);
     vertex.send_to_neighbors(walks);
   }
+  bool compute_arrays(VertexArrays<Katz> vertices, Context& context) const {
+    if (context.superstep() == 0) return false;
+    double most_change = 0, most_walks = 0;
+    for (std::size_t i = 0; i < vertices.values.size(); ++i) {
+      const double walks = vertices.sent[i] = alpha * vertices.folded[i];
+      most_change = std::max(most_change, walks / (vertices.values[i] += walks));
+      most_walks = std::max(most_walks, walks);
+    }
+    context.aggregate(change, most_change);
+    context.aggregate(largest, most_walks);
+    return true;
+  }
   void master(MasterContext& context) const {
     if (const double most = context.aggregated(largest).value_or(0); !(most < 1e100)) {
       const double growth = std::pow(std::min(most, 1e308), 1 / static_cast<double>(context.superstep()));

@@ -17,6 +17,23 @@ namespace pregel {
   return static_cast<double>(units) * 0x1p-61;
 }
 
+/// The same two for loops that are to be vectorised, and for numbers that are not negative. AVX2 cannot convert between
+/// reals and integers of 64 bits.
+namespace by_bits {
+[[nodiscard]] constexpr std::int64_t units_of(double share) noexcept {
+  const auto bits = std::bit_cast<std::uint64_t>(share * 0x1p61 + 0.5);
+  return static_cast<std::int64_t>((bits << 11U | std::uint64_t{1} << 63U) >> 1U >> ((1085 - (bits >> 52U)) % 64));
+}
+[[nodiscard]] constexpr double share_of(std::int64_t units) noexcept {
+  const auto bits = static_cast<std::uint64_t>(units);
+  const double high = std::bit_cast<double>(std::bit_cast<std::uint64_t>(0x1p23) | bits >> 32U);
+  const double low = std::bit_cast<double>(std::bit_cast<std::uint64_t>(0x1p-9) | (bits & 0xffffffffU));
+  return (high - (0x1p23 + 0x1p-9)) + low;
+}
+static_assert(units_of(0) == 0 && units_of(1.9) == pregel::units_of(1.9) && units_of(3e-18) == pregel::units_of(3e-18));
+static_assert(share_of(0) == 0 && share_of(0x3fedcba987654321) == pregel::share_of(0x3fedcba987654321));
+} // namespace by_bits
+
 /// Units in 32 bits: their 26 highest bits and the place of these. Rounding changes them by at most a part in 2^26,
 /// less than a float would. All members are local.
 class ShortUnits {

@@ -56,7 +56,7 @@ inline constexpr std::uint32_t kArrayVertices = 512;
 template <class P>
 void prefetch_ahead(const RankRun<P>& run, const Slot* senders, std::uint64_t a, std::uint64_t last) {
   if constexpr (RankRun<P>::kHasContent)
-    __builtin_prefetch(&run.incoming.messages[index(senders[std::min(a + kArcsAhead, last)])]);
+    __builtin_prefetch(&run.incoming.messages[index(senders[std::min(a + kArcsAhead, last)])], 0, 2);
 }
 
 /// Returns `a`, and keeps the compiler from vectorising the loop over it, which is too short for that.

@@ -196,8 +196,11 @@ struct RankRun : detail::RunCore {
   [[gnu::noinline]] bool compute_arrays(WorkerState<P>& worker, std::uint32_t first,
                                         std::span<const Received> folded) requires ComputesArrays<P> {
     const auto count = static_cast<std::uint32_t>(folded.size());
-    const VertexArrays<P> vertices{
-        {&values[first], count}, degrees_of(worker, first, count), folded, {&outgoing.messages[first], count}};
+    const VertexArrays<P> vertices{{&values[first], count},
+                                   degrees_of(worker, first, count),
+                                   folded,
+                                   {&outgoing.messages[first], count},
+                                   LocalId{first}};
     if (!program.compute_arrays(vertices, worker.context)) return false;
     outgoing.set.set_bits(first, count);
     worker.counts.computed += count;
