@@ -133,8 +133,7 @@ extern const IncrementalForm kIncrementalPagerank, kIncrementalSssp, kIncrementa
 template <class Real>
 [[nodiscard]] double change_of(Real before, Real after) {
   const double difference = std::abs(static_cast<double>(after) - static_cast<double>(before));
-  constexpr double kNoise = std::same_as<Real, float> ? 0x1p-21 : 0.0;
-  return difference <= kNoise * static_cast<double>(after) ? 0.0 : difference;
+  return std::same_as<Real, float> && difference <= 0x1p-21 * std::abs(static_cast<double>(after)) ? 0.0 : difference;
 }
 
 // An end for runs that go on until a change is small. With damping 1, or close to it, changes may take for ever to

@@ -4,248 +4,175 @@
 //   Each free vertex picks the free neighbour behind its edge of highest priority; who picked each other are matched.
 //   The matching is the one that a greedy walk through the edges by descending priority finds (Preis, "Linear time
 //   1/2-approximation algorithm for maximum weighted matching", STACS 1999, for such locally heaviest edges), and is at
-//   least half as large as the largest one. Between two barriers a rank matches all that it can (part_engine.hpp);
-//   picks travel where they lead to another rank.
+//   least half as large as the largest one. A superstep is one such round, and O(log n) are expected.
 // - textbook: of a bipartite graph whose edges lead from left to right, in rounds of four supersteps (Malewicz et al.,
 //   "Pregel", SIGMOD 2010, section 5.4): left vertices ask all their neighbours; right ones grant one request, chosen
 //   at random, and deny the others; left ones accept one grant; right ones note who accepted. A left vertex that gets
 //   no answer has no free neighbour and is done; one that was only denied tries again.
 #include <algorithm>
-#include <array>
+#include <atomic>
 #include <cstdint>
-#include <limits>
+#include <numeric>
 #include <optional>
 #include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "core/detail/threads/batches.hpp"
 #include "core/random.hpp"
 #include "core/run/option_name.hpp"
 #include "kernel_support.hpp"
+#include "on_threads.hpp"
 #include "pregel/error.hpp"
-#include "pregel/part/part_engine.hpp"
+#include "pregel/part/part_program.hpp"
 
 namespace pregel {
 namespace {
 
-class LocalMatching {
+class GreedyMatching final : public PartProgram {
  public:
-  struct Value {
-    GlobalId partner = kNoVertex;
-    GlobalId pick = kNoVertex; ///< the partner, or known to other ranks only if it is theirs
-  };
-  using LocalPart = Part<Value>;
-
-  explicit LocalMatching(std::uint64_t seed) : seed_(seed) {}
-  static std::string describe(const Value& value) {
-    return value.partner == kNoVertex ? "free" : trace_text(value.partner);
+  GreedyMatching(const DistributedGraph& graph, core::ThreadTeam& team, std::uint64_t seed)
+      : graph_(graph),
+        seed_(seed),
+        is_matched_(graph.slot_count()),
+        picks_(graph.local_count),
+        open_(array_on_threads(team, graph.local_count, [](std::size_t v) { return static_cast<std::uint32_t>(v); })),
+        block_(detail::batch_size(detail::Threshold::part_blocks, open_.size(), kBlock)),
+        picked_ids_(graph.plan.mirrors_everywhere == 0 ? 0 : graph.slot_count(), kNoVertex) {
+    for (std::size_t first = 0; first < open_.size(); first += block_)
+      blocks_.push_back(std::span(open_).subspan(first, std::min(block_, open_.size() - first)));
   }
 
-  void begin(LocalPart& part, Context& /*context*/) {
-    const DistributedGraph& graph = part.graph();
-    matched_.resize(graph.slot_count());
-    for (std::uint32_t slot = 0; slot < graph.slot_count(); ++slot)
-      matched_[slot] = part.values()[slot].partner != kNoVertex ? 1 : 0;
-    searched_ = 0;
-    waiting_.clear();
-    candidates_.assign(graph.local_count, {kNotSearched});
-    next_with_pick_.resize(graph.local_count);
-    first_with_pick_.assign(graph.slot_count(), kNone);
-    for (std::uint32_t slot = 0; slot < graph.slot_count(); ++slot)
-      if (part.values()[slot].partner != kNoVertex) note_match(part, slot, slot_of(graph, part.values()[slot].partner));
-    search_next(part);
-  }
-
-  void go_on(LocalPart& part, Context& /*context*/) {
-    const DistributedGraph& graph = part.graph();
-    changed_.clear(); // a loop of its own, in which no branch waits for the slot
-    part.for_each_changed(
-        [&](std::uint32_t mirror) { changed_.emplace_back(mirror, slot_of(graph, part.values()[mirror].pick)); });
-    for (const auto& [mirror, picked] : changed_) {
-      if (part.values()[mirror].partner != kNoVertex)
-        note_match(part, mirror, picked);
-      else if (picked < graph.local_count)
-        search(part, picked);
-      wake_those_with_pick(mirror);
-    }
-    match_waiting(part);
-    search_next(part);
+  [[nodiscard]] GlobalId partner_of(std::size_t v) const {
+    return is_matched_[v] != 0 ? graph_.slot_ids[picks_[v]] : kNoVertex;
   }
 
  private:
-  static constexpr std::uint32_t kNone = std::numeric_limits<std::uint32_t>::max(), kNotKnown = kNone - 1,
-                                 kNotSearched = kNone - 2;
-  /// Slots of free neighbours, by descending priority of the edge: the first is the pick. One search finds several,
-  /// as picks are often matched with others. Behind the last: kNone if there are no more, or kNotKnown.
-  using Candidates = std::array<std::uint32_t, 4>;
+  static constexpr std::uint32_t kNone = ~std::uint32_t{0};
+  static constexpr std::size_t kBlock = 4096;
 
-  /// The candidates so far. Of equal priorities the larger id comes first.
-  struct Best {
-    Candidates slots{kNone, kNone, kNone, kNone};
-    std::array<std::uint64_t, std::tuple_size_v<Candidates>> priorities{};
-
-    void insert(std::uint32_t slot, std::uint64_t priority, const GlobalId* ids) {
-#pragma GCC unroll 4
-      for (std::size_t i = 0; i < slots.size(); ++i) {
-        bool higher = priority > priorities[i];
-        if (priority == priorities[i] && slot != kNone) [[unlikely]]
-          higher = slots[i] == kNone || ids[slot] > ids[slots[i]];
-        const std::uint32_t other_bits = (slot ^ slots[i]) & -std::uint32_t{higher}; // a swap without a branch
-        slots[i] ^= other_bits;
-        slot ^= other_bits;
-        priority = std::min(priority, std::exchange(priorities[i], std::max(priority, priorities[i])));
-      }
-    }
+  /// In a checkpoint.
+  struct Value {
+    GlobalId partner = kNoVertex, pick = kNoVertex;
   };
 
-  /// kNone for a vertex that this rank neither owns nor mirrors.
-  [[nodiscard]] static std::uint32_t slot_of(const DistributedGraph& graph, GlobalId id) {
-    const std::optional<std::uint32_t> ordinal = graph.index.find(number(id));
-    return ordinal ? graph.slot_of_ordinal[*ordinal] : kNone;
-  }
-  /// Of a vertex that was matched on another rank, or before a checkpoint: its partner may not know yet.
-  void note_match(LocalPart& part, std::uint32_t slot, std::uint32_t partner) {
-    matched_[slot] = 1;
-    if (partner < part.graph().local_count && matched_[partner] == 0) match(part, partner, slot);
-  }
-
-  /// Searches the neighbours of the next vertices, those with most neighbours first: most edges lead to one of these,
-  /// and need no priority once it is matched.
-  void search_next(LocalPart& part) {
-    const std::uint32_t begin = searched_, count = part.graph().local_count;
-    searched_ = static_cast<std::uint32_t>(std::min<std::uint64_t>(count, std::max(kFirstSearched, kGrowth * begin)));
-    for (std::uint32_t v = searched_; v-- > begin;)
-      if (not_searched(v)) waiting_.push_back(v);
-    part.team().for_blocks(waiting_.size(), 1024, [&](int, std::size_t first, std::size_t last) {
-      for (std::size_t i = last; i-- > first;) { // in the order of the rows
-        if (i >= kAhead) prefetch_row(part.graph(), waiting_[i - kAhead]);
-        candidates_[waiting_[i]] = find_candidates(part, waiting_[i]);
-      }
+  void step(GraphPart& part) override {
+    const bool is_first = std::exchange(begins_, false);
+    keep_open(part, [&](std::uint32_t v) {
+      if (is_first || is_matched_[picks_[v]] != 0) picks_[v] = is_matched_[v] != 0 ? picks_[v] : best_neighbour(v);
+      return picks_[v] != kNone && is_matched_[v] == 0;
     });
-    match_waiting(part);
-    if (searched_ < count) part.stay_active();
-  }
-  [[gnu::always_inline]] static void prefetch_row(const DistributedGraph& graph, std::uint32_t v) {
-    __builtin_prefetch(graph.in_arcs.row(v).data());
-  }
-  void search(const LocalPart& part, std::uint32_t v) {
-    if (!not_searched(v)) return;
-    candidates_[v] = find_candidates(part, v);
-    waiting_.push_back(v);
-  }
-  [[nodiscard]] bool not_searched(std::uint32_t v) const noexcept {
-    return matched_[v] == 0 && pick_of(v) == kNotSearched;
+    tell_mirrors(part, picked_ids_, [&](std::uint32_t v) {
+      const GlobalId id = graph_.slot_ids[picks_[v]];
+      return picks_[v] >= graph_.local_count && std::exchange(picked_ids_[v], id) != id;
+    });
+    const std::uint64_t picking = for_blocks(part, [&](std::span<std::uint32_t> block) {
+      for (const std::uint32_t v : block) is_matched_[v] = is_picked_back(v) ? 1 : 0;
+      return block.size();
+    });
+    tell_mirrors(part, is_matched_, [&](std::uint32_t v) { return is_matched_[v] != 0; });
+    part.count(picking, 0);
+    if (keep_open(part, [&](std::uint32_t v) { return is_matched_[v] == 0; }) != 0) part.stay_active();
   }
 
-  [[nodiscard]] std::uint32_t pick_of(std::uint32_t v) const noexcept {
-    return candidates_[v].front();
+  [[nodiscard]] core::checkpoint::Part save() override {
+    std::vector<Value> values(graph_.local_count);
+    for (std::size_t v = 0; v < values.size(); ++v) values[v] = {partner_of(v), partner_of(v)};
+    return save_values(graph_, elements_at(values.data()));
   }
 
-  /// Three loops for each batch of arcs: the first two have no branch to mispredict.
-  [[nodiscard, gnu::noinline]] Candidates find_candidates(const LocalPart& part, std::uint32_t v) const {
-    constexpr std::size_t kAtATime = 256;
-    const GlobalId* const ids = part.graph().slot_ids.data();
-    const std::uint64_t id = number(ids[v]);
-    const std::uint8_t* const matched = matched_.data();
-    Best best;
-    for (std::span<const Slot> arcs = part.graph().in_arcs.row(v); !arcs.empty();) {
-      std::array<std::uint32_t, kAtATime> free;
-      std::size_t count = 0;
-      core::in_batches(
-          0, std::min(kAtATime, arcs.size()), [=](std::size_t a) { return std::size_t{matched[index(arcs[a])]}; },
-          [&](std::size_t a, std::size_t is_matched) {
-            free[count] = index(arcs[a]);
-            __builtin_prefetch(ids + (index(arcs[a]) & (is_matched - 1)));
-            count += 1 - is_matched;
-          });
-      arcs = arcs.subspan(std::min(kAtATime, arcs.size()));
-      std::array<std::uint64_t, kAtATime> priorities;
-      for (std::size_t i = 0; i < count; ++i) {
-        const std::uint64_t other = number(ids[free[i]]);
-        priorities[i] = core::CounterRandom(seed_, std::min(id, other), std::max(id, other)).next();
+  /// Matches are a part of the result, whichever are known. One of the two partners may not know yet.
+  void restore(GraphPart& part, const core::checkpoint::Part& tables) override {
+    std::vector<Value> values(graph_.slot_count());
+    load_values(tables, graph_, elements_at(values.data()));
+    part.update_mirrors(values);
+    for (std::uint32_t v = 0; v < graph_.local_count; ++v) {
+      for (const Slot slot : graph_.in_arcs.row(v)) {
+        const std::uint32_t other = index(slot);
+        if (values[v].partner != graph_.slot_ids[other] && values[other].partner != graph_.slot_ids[v]) continue;
+        picks_[v] = other;
+        is_matched_[v] = 1;
       }
-      for (std::size_t i = 0; i < count; ++i)
-        if (priorities[i] >= best.priorities.back()) best.insert(free[i], priorities[i], ids);
     }
-    return best.slots;
+    part.update_mirrors(is_matched_);
   }
 
-  /// Matches v with its pick if that has picked v.
-  void propose(LocalPart& part, std::uint32_t v) {
-    const DistributedGraph& graph = part.graph();
-    const std::uint32_t other = pick_of(v);
-    if (other == kNone) return; // no free neighbour, now or later
-    const GlobalId id = graph.slot_ids[v];
-    const Value& theirs = part.values()[other];
-    const bool is_remote = other >= graph.local_count;
-    if (!is_remote) search(part, other);
-    if (is_remote && theirs.pick == id) return match(part, v, other);
-    if (!is_remote && pick_of(other) == v) {
-      match(part, v, other);
-      return match(part, other, v);
+  void trace(TraceDetails& details, bool describe_vertices) const override {
+    if (!describe_vertices) return;
+    for (const LocalId v : graph_.ascending) {
+      const GlobalId partner = partner_of(index(v));
+      details.vertices.push_back({graph_.id_of(v), true, 0, partner == kNoVertex ? "free" : trace_text(partner), ""});
     }
-    next_with_pick_[v] = std::exchange(first_with_pick_[other], v);
-    if (is_remote && part.values()[v].pick != graph.slot_ids[other]) part.change(v, {kNoVertex, graph.slot_ids[other]});
-  }
-  void match(LocalPart& part, std::uint32_t v, std::uint32_t partner) {
-    const GlobalId id = part.graph().slot_ids[partner];
-    part.change(v, {id, id});
-    matched_[v] = matched_[partner] = 1;
-    wake_those_with_pick(v);
-  }
-  void wake_those_with_pick(std::uint32_t slot) {
-    for (std::uint32_t v = std::exchange(first_with_pick_[slot], kNone); v != kNone; v = next_with_pick_[v])
-      waiting_.push_back(v);
   }
 
-  /// Of those that wait the pick is matched by now, or has picked them.
-  void match_waiting(LocalPart& part) {
-    while (!waiting_.empty()) {
-      const std::uint32_t v = waiting_.back();
-      waiting_.pop_back();
-      if (waiting_.size() >= 2 * kAhead) prefetch_pick(part, waiting_.end()[-kAhead], waiting_.end()[-2 * kAhead]);
-      if (matched_[v] != 0) continue;
-      drop_matched(part, v);
-      propose(part, v);
+  /// The free one behind the edge of highest priority, or kNone. Of equal priorities the last, with the larger id, wins.
+  [[nodiscard]] std::uint32_t best_neighbour(std::uint32_t v) const {
+    const std::span<const Slot> arcs = graph_.in_arcs.entries;
+    const GlobalId* const ids = graph_.slot_ids.data();
+    const std::uint64_t id = number(ids[v]);
+    std::uint32_t best = kNone;
+    std::uint64_t highest = 0;
+    for (std::uint64_t a = graph_.in_arcs.offsets[v], end = graph_.in_arcs.offsets[v + std::size_t{1}]; a < end; ++a) {
+      __builtin_prefetch(ids + index(arcs[std::min(a + kArcsAhead, arcs.size() - 1)]));
+      const std::uint32_t slot = index(arcs[a]);
+      const std::uint64_t other = number(ids[slot]), lower = other ^ ((id ^ other) & -std::uint64_t{id < other});
+      const std::uint64_t priority = core::CounterRandom(seed_, lower, id ^ other ^ lower).next();
+      // Without a branch, which could not be predicted.
+      const std::uint64_t wins = -(std::uint64_t{priority >= highest} & (is_matched_[slot] ^ 1U));
+      highest ^= (highest ^ priority) & wins;
+      best ^= (best ^ slot) & static_cast<std::uint32_t>(wins);
     }
+    return best;
   }
-  /// What propose() will read for `soon`, and the candidates of `later`.
-  [[gnu::always_inline]] void prefetch_pick(const LocalPart& part, std::uint32_t soon, std::uint32_t later) const {
-    __builtin_prefetch(&candidates_[later]);
-    if (matched_[soon] != 0) return;
-    for (const std::uint32_t other : candidates_[soon]) {
-      if (other == kNotKnown) return prefetch_row(part.graph(), soon);
-      if (other >= kNotSearched) return;
-      if (matched_[other] != 0) continue;
-      __builtin_prefetch(&first_with_pick_[other]);
-      __builtin_prefetch(&part.graph().slot_ids[other]);
-      if (other < candidates_.size()) return __builtin_prefetch(&candidates_[other]);
-      return __builtin_prefetch(&part.values()[other]);
-    }
-  }
-  void drop_matched(const LocalPart& part, std::uint32_t v) {
-    Candidates& candidates = candidates_[v];
-    while (candidates.front() < kNotSearched && matched_[candidates.front()] != 0) {
-      std::shift_left(candidates.begin(), candidates.end(), 1);
-      candidates.back() = candidates[candidates.size() - 2] == kNone ? kNone : kNotKnown;
-    }
-    if (candidates.front() == kNotKnown) candidates = find_candidates(part, v);
+  static constexpr std::size_t kArcsAhead = 24;
+
+  /// An id that a mirror has picked earlier is that of a matched vertex.
+  [[nodiscard]] bool is_picked_back(std::uint32_t v) const {
+    const std::uint32_t other = picks_[v];
+    return other < graph_.local_count ? picks_[other] == v : picked_ids_[other] == graph_.slot_ids[v];
   }
 
-  // Kronecker scale 20 on 2 ranks: these take 0.88 of the time that 1024 and 4 take, as ranks learn sooner who is matched.
-  static constexpr std::uint64_t kFirstSearched = 128, kGrowth = 2;
-  static constexpr int kAhead = 6; // vertices, for prefetches
+  /// The sum of work(block), on all threads.
+  template <class Work>
+  std::uint64_t for_blocks(GraphPart& part, const Work& work) {
+    std::atomic<std::uint64_t> sum = 0;
+    part.team().for_blocks(blocks_.size(), 1, [&](int, std::size_t b, std::size_t) { sum += work(blocks_[b]); });
+    return sum;
+  }
+  /// Returns how many vertices stay.
+  template <class Stays>
+  std::uint64_t keep_open(GraphPart& part, const Stays& stays) {
+    return for_blocks(part, [&](std::span<std::uint32_t>& block) {
+      std::size_t kept = 0;
+      for (const std::uint32_t v : block) {
+        block[kept] = v;
+        kept += stays(v) ? 1U : 0U;
+      }
+      block = block.first(kept);
+      return kept;
+    });
+  }
+  /// Of the open vertices. Collective.
+  template <class HasNews>
+  void tell_mirrors(GraphPart& part, auto& by_slot, const HasNews& has_news) {
+    if (graph_.plan.mirrors_everywhere == 0) return;
+    VertexSet news(graph_.slot_count());
+    for (const std::span<const std::uint32_t> block : blocks_)
+      for (const std::uint32_t v : block)
+        if (has_news(v)) news.insert_new(v);
+    part.count(0, news.count());
+    part.update_mirrors(by_slot, &news);
+  }
 
+  const DistributedGraph& graph_;
   std::uint64_t seed_;
-  std::uint32_t searched_ = 0;                 // vertices below this have been searched
-  std::vector<Candidates> candidates_;         // by LocalId
-  std::vector<std::uint8_t> matched_;          // by slot
-  std::vector<std::uint32_t> first_with_pick_; // by slot: a list of the vertices that have proposed to it
-  std::vector<std::uint32_t> next_with_pick_;  // by LocalId
-  std::vector<std::uint32_t> waiting_;         // vertices that may have to pick again
-  std::vector<std::pair<std::uint32_t, std::uint32_t>> changed_; // slots of a mirror and of its pick
+  core::HugeVector<std::uint8_t> is_matched_;  // by slot
+  core::UntouchedVector<std::uint32_t> picks_; // by local vertex
+  core::UntouchedVector<std::uint32_t> open_;  // free vertices that may have a free neighbour, in blocks with gaps
+  std::size_t block_;
+  std::vector<std::span<std::uint32_t>> blocks_;
+  core::HugeVector<GlobalId> picked_ids_; // by slot, where the pick is on another rank
+  bool begins_ = true;
 };
 
 struct FourPhaseMatching {
@@ -306,12 +233,11 @@ static AlgorithmRun run_matching(const DistributedGraph& graph, core::ThreadTeam
       throw core::InputError("the variant textbook of matching needs a directed graph, with edges from left to right");
     return run_for("partner", graph, team, FourPhaseMatching{}, run_options);
   }
-  PartEngine<LocalMatching> engine(graph, LocalMatching(run_options.seed), team, run_options,
-                                   [](GlobalId) { return LocalMatching::Value{}; });
-  RunReport report = run_engine(graph, engine);
-  const auto values = std::as_const(engine).values();
+  GreedyMatching program(graph, team, run_options.seed);
+  RunReport report = run_part_program(program, graph, team, run_options);
+  const auto partner = [&](LocalId v) { return program.partner_of(index(v)); };
   return {std::move(report),
-          table_of(ids_ascending(graph), NamedColumn{"partner", rows(graph, values, &LocalMatching::Value::partner)})};
+          table_of(ids_on_threads(graph, team), NamedColumn{"partner", rows_on_threads(graph, team, partner)})};
 }
 
 Algorithm matching_algorithm() {

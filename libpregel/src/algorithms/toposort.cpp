@@ -1,49 +1,55 @@
 // Topological levels: a vertex without edges in has level 0, and any other is one above its highest predecessor. Sorting by
-// level gives a topological order. A vertex counts the edges into it, and speaks once all of them have (Kahn, "Topological
-// sorting of large networks", CACM 5, 1962).
+// level gives a topological order.
 //
 // Vertices on or behind a cycle get no level, and each of them has a predecessor without one. Following the smallest such
 // predecessors from the smallest such vertex therefore ends in a cycle, which is the evidence.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "dependency_order.hpp"
 #include "edge_weights.hpp"
 #include "kernel_support.hpp"
 
 namespace pregel {
 namespace {
 
-struct Levels {
-  struct Value {
-    std::int64_t level = kUnreachableDepth;
-    std::uint64_t waiting = 0;
-  };
-  using Message = std::uint32_t; // edges
-  static constexpr bool combine_in_any_order = true;
-  static Message combine(Message a, Message b) { return a + b; }
-  static Message neutral() { return 0; }
-  static bool needs_messages(const Value& value) { return value.level == kUnreachableDepth; }
-  static std::string describe(const Value& value) { return trace_text(value.level); }
+class Levels final : public InDependencyOrder<Levels, std::int64_t> {
+ public:
+  static_assert(kUnknown == kUnreachableDepth);
 
-  MaxAggregator<std::uint64_t> levels{};
-  void declare(AggregatorRegistry& registry) { levels = registry.max<std::uint64_t>("levels"); }
+  Levels(const DistributedGraph& graph, core::ThreadTeam& team) : InDependencyOrder(graph, team), seen_(team.size()) {}
 
-  void compute(Vertex<Levels>& vertex, std::span<const Message> messages, Context& context) const {
-    if (context.superstep() == 0) return vertex.send_to_neighbors(1);
-    Value& value = vertex.value();
-    for (const Message edges : messages)
-      value.waiting = context.superstep() == 1 ? value.waiting + edges : value.waiting - edges;
-    vertex.vote_to_halt();
-    if (value.waiting != 0 || value.level != kUnreachableDepth) return;
-    value.level = static_cast<std::int64_t>(context.superstep()) - 1;
-    context.aggregate(levels, context.superstep());
-    vertex.send_to_neighbors(1);
+  static std::string describe(std::int64_t level) { return trace_text(level); }
+  /// Ids that were given as time went by are nearly in a topological order.
+  [[nodiscard]] std::uint32_t vertex_at(std::size_t i) const { return index(graph_.ascending[i]); }
+  [[nodiscard]] std::span<const Slot> earlier(std::uint32_t v) const { return graph_.in_arcs.row(v); }
+  [[nodiscard]] std::int64_t value_after(int thread, std::span<const Slot> predecessors) {
+    std::int64_t level = 0;
+    for (const Slot slot : predecessors) level = std::max(level, value_of(slot) + 1);
+    seen_[thread] = std::max(seen_[thread], static_cast<std::uint64_t>(level) + 1);
+    return level;
   }
+
+ private:
+  void declare(PartState& state) override {
+    InDependencyOrder::declare(state);
+    levels_ = state.aggregators.max<std::uint64_t>("levels");
+    state.accepts_message_logs = true;
+  }
+  void step(GraphPart& part) override {
+    InDependencyOrder::step(part);
+    Context context = part.context();
+    std::uint64_t levels = context.aggregated(levels_).value_or(0);
+    for (int thread = 0; thread < seen_.size(); ++thread) levels = std::max(levels, seen_[thread]);
+    if (levels != 0) context.aggregate(levels_, levels);
+  }
+
+  MaxAggregator<std::uint64_t> levels_{};
+  PerThread<std::uint64_t> seen_; // the most levels
 };
 
 /// By local vertex: the next one on a cycle, or kNoVertex. `start` has no level. A collective call for each change of rank.
-std::vector<GlobalId> find_cycle(const DistributedGraph& graph, const std::vector<std::uint8_t>& has_level,
-                                 GlobalId start) {
+std::vector<GlobalId> find_cycle(const DistributedGraph& graph, std::span<const std::int64_t> levels, GlobalId start) {
   struct Step {
     GlobalId vertex, successor;
   };
@@ -53,7 +59,8 @@ std::vector<GlobalId> find_cycle(const DistributedGraph& graph, const std::vecto
     const int owner = graph.owner(step.vertex);
     for (std::optional<LocalId> v = graph.find(step.vertex); v; v = graph.find(step.vertex)) {
       const std::span<const Slot> row = graph.in_arcs.row(index(*v));
-      const auto before = std::ranges::find_if(row, [&](Slot slot) { return has_level[index(slot)] == 0; });
+      const auto before =
+          std::ranges::find_if(row, [&](Slot slot) { return levels[index(slot)] == kUnreachableDepth; });
       if (++visits[index(*v)] == 2) next[index(*v)] = step.successor;
       step = {visits[index(*v)] == 3 || before == row.end() ? kNoVertex : graph.slot_ids[index(*before)], step.vertex};
     }
@@ -81,14 +88,12 @@ std::string describe_cycle(const DistributedGraph& graph, const std::vector<Glob
 AlgorithmRun run_toposort(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
                           const RunOptions& run_options) {
   if (!graph.directed) refuse_on_all_ranks("toposort needs a directed graph");
-  Engine<Levels> engine(graph, Levels{}, team, run_options);
-  AlgorithmRun run{run_engine(graph, engine), {}};
-  const std::span<const Levels::Value> values = std::as_const(engine).values();
-  std::vector<std::uint8_t> has_level(graph.local_count);
+  Levels program(graph, team);
+  AlgorithmRun run{run_part_program(program, graph, team, run_options), {}};
+  const std::span<const std::int64_t> levels = program.values();
   std::uint64_t smallest = number(kNoVertex), unordered = 0, length = 0;
   for (std::uint32_t v = 0; v < graph.local_count; ++v) {
-    has_level[v] = values[v].level != kUnreachableDepth ? 1 : 0;
-    if (has_level[v] != 0) continue;
+    if (levels[v] != kUnreachableDepth) continue;
     smallest = std::min(smallest, number(graph.slot_ids[v]));
     ++unordered;
   }
@@ -97,7 +102,7 @@ AlgorithmRun run_toposort(const DistributedGraph& graph, core::ThreadTeam& team,
   if (unordered != 0 && !run.report.cut_short) {
     const core::Stopwatch searching;
     const GlobalId start{core::all_reduce_value(*graph.comm, smallest, core::Reduce::min)};
-    next = find_cycle(graph, values_by_slot<std::uint8_t>(graph, has_level), start);
+    next = find_cycle(graph, levels, start);
     const auto own = next.size() - static_cast<std::size_t>(std::ranges::count(next, kNoVertex));
     length = core::all_reduce_value<std::uint64_t>(*graph.comm, own, core::Reduce::sum);
     run.report.run_seconds += core::all_reduce_value(*graph.comm, searching.seconds(), core::Reduce::max);
@@ -107,7 +112,7 @@ AlgorithmRun run_toposort(const DistributedGraph& graph, core::ThreadTeam& team,
     }
   }
   run.report.aggregates.emplace_back("cycle_length", static_cast<double>(length));
-  run.result = table_of(ids_ascending(graph), NamedColumn{"level", rows(graph, values, &Levels::Value::level)},
+  run.result = table_of(ids_ascending(graph), NamedColumn{"level", rows(graph, levels)},
                         NamedColumn{"next_in_cycle", rows(graph, std::span(std::as_const(next)))});
   return run;
 }
@@ -123,11 +128,13 @@ std::string failure_of(const Algorithm& algorithm, const AlgorithmRun& run) {
 Algorithm toposort_algorithm() {
   return {.name = "toposort",
           .summary = "topological levels of a directed graph, or a cycle that prevents them",
-          .capabilities = {.combines = true},
+          .variants = {{.by_part = true}},
+          .capabilities = {.combines = true, .ignores = {"layout", "log-messages"}},
           .meaning = {.accuracy = Accuracy::exact},
-          .needs = always(GraphNeeds{}),
+          .needs = always(GraphNeeds{.push = false}),
           .memory = always(MemoryUse{.per_vertex = 24}),
-          .run = run_toposort};
+          .run = run_toposort,
+          .state_version = 2};
 }
 
 } // namespace pregel

@@ -80,6 +80,29 @@ void widen_community_labels(Table& table) {
   table.add<std::array<std::uint64_t, 2>>("value", labels);
 }
 
+/// A vertex of HITS had three reals, of either precision.
+void add_room_for_basis(Table& table) {
+  if (!table.has("value")) return;
+  const auto widen = [&]<class Real>(Real) {
+    std::vector<std::array<Real, 4>> values;
+    for (const auto& [hub, authority, sum] : cells_of<std::array<Real, 3>>(table, "value"))
+      values.push_back({hub, authority, sum, 0});
+    table = without_column(table, "value");
+    table.add<std::array<Real, 4>>("value", values);
+  };
+  const auto old = std::ranges::find(table.columns(), "value", &core::checkpoint::Column::name);
+  old->type.bytes == 3 * sizeof(float) ? widen(float{}) : widen(double{});
+}
+
+/// A vertex of toposort had the number of its missing predecessors beside its level.
+void keep_levels_alone(Table& table) {
+  if (!table.has("value")) return;
+  std::vector<std::int64_t> levels;
+  for (const auto& [level, missing] : cells_of<std::array<std::int64_t, 2>>(table, "value")) levels.push_back(level);
+  table = without_column(table, "value");
+  table.add<std::int64_t>("value", levels);
+}
+
 /// For a kernel that reads its older state itself.
 void keep_as_it_is(Table& /*table*/) {}
 
@@ -118,6 +141,9 @@ constexpr StateChange kStateChanges[] = {
     {"biconnected", "standard", 1, keep_as_it_is},
     {"articulation", "standard", 1, keep_as_it_is},
     {"scc", "standard", 1, keep_as_it_is},
+    {"hits", "standard", 1, add_room_for_basis},
+    {"toposort", "standard", 1, keep_levels_alone},
+    {"degree", "standard", 1, keep_as_it_is},
     {"classify", "standard", 1, keep_as_it_is},
     {"classify", "sage", 1, keep_as_it_is},
     {"louvain", "standard", 1, widen_community_labels},

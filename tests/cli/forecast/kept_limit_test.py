@@ -89,7 +89,7 @@ class KeptLimit(CliTest):
         self.assertGreater(int(re.search(r"--memory-limit (\d+)G would do", refused.err)[1]) * 2**30, 160e9)
 
     def test_supersteps_take_no_memory(self):
-        job = "pregel toposort --generate chain:n=100000 --directed --threads 1 --metrics m.json --light-trace t.csv"
+        job = "pregel sssp --variant textbook --source 0 --generate chain:n=100000 --directed --threads 1 --metrics m.json --light-trace t.csv"
         self.assertIsInstance(self.attempt(job, 130)[0], bytes)
         metrics, trace = read_json(self.work / "m.json"), read_csv(self.work / "t.csv")
         self.assertEqual(len(trace), metrics["supersteps"])

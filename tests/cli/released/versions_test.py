@@ -47,7 +47,7 @@ class Versions(StoredTest):
                 ("pagerank --iterations 2", "superstep", '"state_version":', 1, "state of pagerank"),
                 ("wcc", "superstep", '"format_version":', 5, "job"),
                 ("wcc", "graph", '"format_version":', 5, "job"),
-                ("degree --log-messages", "superstep", '"log":{"format_version":', 1, "message log"),
+                ("pagerank --iterations 2 --log-messages", "superstep", '"log":{"format_version":', 1, "message log"),
                 ("bfs --source 0 --mode block", "superstep", '"layout":', 2, "snapshot")):
             with self.subTest(f"{kind} in {store}"):
                 shutil.rmtree(self.work / "ck", ignore_errors=True)

@@ -39,9 +39,10 @@ std::vector<Case> cases() {
       }
     }
   }
-  Case iterations{"pagerank_iterations", &find_algorithm("pagerank"), {}};
-  iterations.options.set(option::kIterations, 5);
-  all.push_back(std::move(iterations));
+  for (const std::string name : {"pagerank", "cdlp"}) {
+    all.push_back({name + "_iterations", &find_algorithm(name), {}});
+    all.back().options.set(option::kIterations, 5);
+  }
   Case parents{"bfs_parents", &find_algorithm("bfs"), {}};
   parents.options.set(option::kParents, true);
   all.push_back({"bfs_parents_ahead", parents.algorithm, parents.options, true, true});
@@ -122,7 +123,8 @@ INSTANTIATE_TEST_SUITE_P(All, ResumedAlgorithms, testing::ValuesIn(cases()),
 
 TEST_P(ResumedAlgorithms, FromEverySuperstep) {
   const Case& c = GetParam();
-  const bool by_part = c.algorithm->variant(c.options.variant).by_part || c.name == "bc_passes" || c.looks_ahead;
+  const bool by_part = c.algorithm->variant(c.options.variant).by_part || c.name == "bc_passes" || c.looks_ahead ||
+                       c.name.starts_with("cdlp_standard");
   std::size_t longest = 0;
   for (const auto& [name, listed] : graphs()) {
     if (listed.vertices.empty() && (c.algorithm->needs_source() || c.name.starts_with("bc_standard"))) continue;
@@ -134,6 +136,12 @@ TEST_P(ResumedAlgorithms, FromEverySuperstep) {
         expect_resumable(run, job.graph, {.needs = job.needs, .use_combiner = c.use_combiner, .by_part = by_part}));
   }
   EXPECT_GE(longest, by_part && world().size() == 1 ? 1U : 2U); // one rank has all of the graph
+}
+
+/// The cases above end before Lanczos' method of HITS begins.
+TEST(ResumedHits, FromEverySuperstepOfLanczosMethod) {
+  const Job job = job_of({"hits", &find_algorithm("hits"), {}}, oracle::random_graph(40, 50, true, 1));
+  EXPECT_GT(expect_resumable(job.run, job.graph, {.needs = job.needs}), 30U);
 }
 
 /// Whatever a state says, the run ends or an exception says why not. Each rank tries states of its own.

@@ -6,7 +6,8 @@
 //
 // Unless the number of rounds is given, the labels then settle: a vertex keeps a label that is among the most frequent,
 // and only a random half of the others change in a round. The run ends when every vertex keeps its label, which is the
-// paper's criterion, and that of NetworkX and igraph.
+// paper's criterion, and that of NetworkX and igraph. Most of these rounds change few labels, so a part program makes
+// them, which looks only at the neighbours of the changes.
 //
 // Neighbours are those of in-edges and of out-edges; one that is both counts twice, and so does every repeat of an
 // edge. On a graph with weights a label has the weight of the edges to its neighbours instead of their number
@@ -32,11 +33,14 @@
 
 #include "algorithms/edge_weights.hpp"
 #include "algorithms/kernel_support.hpp"
+#include "algorithms/on_threads.hpp"
 #include "communities.hpp"
 #include "core/detail/exact_sum.hpp"
 #include "core/random.hpp"
 #include "engine/program/long_rows.hpp"
+#include "graph/keys/per_thread.hpp"
 #include "pregel/error.hpp"
+#include "pregel/part/part_program.hpp"
 
 namespace pregel {
 namespace {
@@ -143,104 +147,211 @@ GlobalId most_frequent(std::span<const GlobalId> labels, GlobalId own) {
   return histogram.most_frequent(labels);
 }
 
-/// What both programs share: when a vertex changes its label, and when they end.
-struct LabelRounds {
-  std::uint64_t synchronous; ///< rounds in which all vertices take the most frequent label
-  bool settles;              ///< after these
-  CountAggregator waiting{};
+GlobalId heaviest(std::span<const WeightedLabel> labels, GlobalId own) {
+  if (const std::optional<GlobalId> label = heaviest_label(labels, own)) return *label;
+  throw GraphError("the weights of a vertex's edges add up to more than the largest double");
+}
 
-  void declare(AggregatorRegistry& registry) {
-    if (settles) waiting = registry.count("");
-  }
-  /// is_tied() tells whether the vertex's `label` is as frequent as the `best`.
-  template <class IsTied>
-  void update(GlobalId id, GlobalId& label, GlobalId best, Context& context, const IsTied& is_tied) const {
-    if (context.superstep() > synchronous) {
-      if (best == label || is_tied()) return;
-      context.aggregate(waiting, 1);
-      if (priority_of(context.superstep(), id) % 2 == 0) return;
-    }
-    label = best;
-  }
-  [[nodiscard]] bool sends(const Context& context) const { return settles || context.superstep() < synchronous; }
+/// What the two vertex programs share.
+struct LabelRounds {
+  using Value = GlobalId;
+  static constexpr bool always_active = true;
+
+  std::uint64_t rounds;
+
   void master(MasterContext& context) const {
-    if (settles ? context.superstep() > synchronous && !context.aggregated(waiting)
-                : context.superstep() >= synchronous)
-      context.halt();
+    if (context.superstep() >= rounds) context.halt();
   }
 };
 
-/// Whether the weights of two labels have the same sum, if that is rounded once.
-bool are_equally_heavy(std::span<const WeightedLabel> labels, GlobalId one, GlobalId other) {
-  const auto weight_of = [&](GlobalId label) {
-    core::ExactSum sum;
-    for (const WeightedLabel& item : labels)
-      if (item.label == label) sum.add(item.weight);
-    return sum.value();
-  };
-  return weight_of(one) == weight_of(other);
-}
-
 struct LabelPropagation : LabelRounds {
-  using Value = GlobalId;
   using Message = GlobalId;
-  static constexpr bool always_active = true;
 
   void compute(Vertex<LabelPropagation>& vertex, std::span<const Message> labels, Context& context) const {
-    if (context.superstep() == 0) {
+    if (context.superstep() == 0)
       vertex.value() = vertex.id();
-    } else if (!labels.empty()) {
-      const GlobalId best = most_frequent(labels, vertex.value());
-      update(vertex.id(), vertex.value(), best, context,
-             [&] { return std::ranges::count(labels, vertex.value()) == std::ranges::count(labels, best); });
-    }
-    if (sends(context)) vertex.send_to_neighbors(vertex.value());
+    else if (!labels.empty())
+      vertex.value() = most_frequent(labels, vertex.value());
+    if (context.superstep() < rounds) vertex.send_to_neighbors(vertex.value());
   }
 };
 
 struct WeightedLabelPropagation : LabelRounds {
-  using Value = GlobalId;
   using Message = WeightedLabel;
-  static constexpr bool always_active = true;
   /// An edge against the way that it points counts as one along it, and has a negative weight (SignedWeight).
   static Message along(Message m, double weight) { return {m.label, std::abs(weight)}; }
   static std::string describe(const Message& m) { return trace_text(m.label); }
   static std::string describe(GlobalId label) { return trace_text(label); }
 
   void compute(Vertex<WeightedLabelPropagation>& vertex, std::span<const Message> labels, Context& context) const {
-    if (context.superstep() == 0) {
+    if (context.superstep() == 0)
       vertex.value() = vertex.id();
-    } else if (!labels.empty()) {
-      const std::optional<GlobalId> heaviest = heaviest_label(labels, vertex.value());
-      if (!heaviest) throw GraphError("the weights of a vertex's edges add up to more than the largest double");
-      update(vertex.id(), vertex.value(), *heaviest, context,
-             [&] { return are_equally_heavy(labels, vertex.value(), *heaviest); });
-    }
-    if (sends(context)) vertex.send_to_neighbors({vertex.value(), 0});
+    else if (!labels.empty())
+      vertex.value() = heaviest(labels, vertex.value());
+    if (context.superstep() < rounds) vertex.send_to_neighbors({vertex.value(), 0});
   }
+};
+
+/// The labels around one vertex after the other, for one thread. Members are local.
+class LabelsAround {
+ public:
+  LabelsAround(const DistributedGraph& graph, std::span<const GlobalId> by_slot, bool weighs)
+      : arcs_(graph.in_arcs), by_slot_(by_slot), weighs_(weighs) {}
+
+  /// Its own label if it has no neighbours.
+  [[nodiscard]] GlobalId best_for(std::size_t v) {
+    const std::span<const Slot> row = arcs_.row(v);
+    if (row.empty()) return by_slot_[v];
+    if (room_.size() < row.size()) room_.resize(row.size());
+    labels_ = std::span(room_).first(row.size());
+    std::ranges::transform(row, labels_.begin(), [&](Slot from) { return by_slot_[index(from)]; });
+    if (!weighs_) return most_frequent(labels_, by_slot_[v]);
+    weighted_.resize(row.size());
+    for (std::size_t i = 0; i < row.size(); ++i)
+      weighted_[i] = {labels_[i], std::abs(arcs_.weights[arcs_.start(v) + i])};
+    return heaviest(weighted_, by_slot_[v]);
+  }
+
+  /// Around the last vertex. Sums of weights are rounded once.
+  [[nodiscard]] bool are_tied(GlobalId one, GlobalId other) const {
+    if (!weighs_) return std::ranges::count(labels_, one) == std::ranges::count(labels_, other);
+    const auto weight_of = [&](GlobalId label) {
+      core::ExactSum sum;
+      for (const WeightedLabel& item : weighted_)
+        if (item.label == label) sum.add(item.weight);
+      return sum.value();
+    };
+    return weight_of(one) == weight_of(other);
+  }
+
+ private:
+  const Rows<Slot>& arcs_;
+  std::span<const GlobalId> by_slot_;
+  bool weighs_;
+  std::vector<GlobalId> room_;
+  std::span<GlobalId> labels_;
+  std::vector<WeightedLabel> weighted_;
+};
+
+class SettlingLabels final : public PartProgram {
+ public:
+  SettlingLabels(const DistributedGraph& graph, core::ThreadTeam& team, bool weighs)
+      : labels(array_on_threads(team, graph.slot_count(), [&](std::size_t slot) { return graph.id_at(slot); })),
+        graph_(graph),
+        is_due_(graph.slot_count(), 1),
+        workers_(team.size(), Worker{{graph, labels, weighs}}) {}
+
+  core::UntouchedVector<GlobalId> labels; ///< by slot
+
+ private:
+  static constexpr std::uint64_t kRoundsBeforeSettling = 10;
+
+  struct Worker {
+    LabelsAround around;
+    std::vector<std::pair<std::uint32_t, GlobalId>> changes{};
+    std::uint64_t vertices = 0, arcs = 0, arcs_of_changes = 0;
+  };
+
+  void declare(PartState& state) override {
+    waiting_ = state.aggregators.count("");
+    state.keep_values(labels);
+    state.accepts_message_logs = true;
+  }
+  void restore(GraphPart& part, const core::checkpoint::Part& /*tables*/) override { part.update_mirrors(labels); }
+
+  void step(GraphPart& part) override {
+    part.stay_active();
+    if (part.superstep() == 0) return part.count(graph_.local_count, 0);
+    part.for_blocks(graph_.local_count, 2048, [&](int thread, std::size_t begin, std::size_t end) {
+      Context context = part.context(thread);
+      const std::uint8_t* const first = is_due_.data();
+      for (const std::uint8_t* due = first + begin; due != first + end; ++due) {
+        if (*due == 0 && (due = std::find(due, first + end, 1)) == first + end) return;
+        choose(static_cast<std::uint32_t>(due - first), workers_[thread], context);
+      }
+    });
+    change_labels(part);
+  }
+  void master(MasterContext& context) override {
+    if (context.superstep() > kRoundsBeforeSettling && !context.aggregated(waiting_)) context.halt();
+  }
+
+  void trace(TraceDetails& details, bool describe_vertices) const override {
+    if (!describe_vertices) return;
+    for (const LocalId v : graph_.ascending)
+      details.vertices.push_back({graph_.id_of(v), true, 0, trace_text(labels[index(v)]), ""});
+  }
+
+  void choose(std::uint32_t v, Worker& worker, Context& context) {
+    is_due_[v] = 0;
+    ++worker.vertices;
+    worker.arcs += graph_.in_arcs.length(v);
+    const GlobalId best = worker.around.best_for(v);
+    if (best == labels[v]) return;
+    if (context.superstep() > kRoundsBeforeSettling) {
+      if (worker.around.are_tied(labels[v], best)) return;
+      context.aggregate(waiting_, 1);
+      is_due_[v] = priority_of(context.superstep(), graph_.id_at(v)) % 2 == 0 ? 1 : 0;
+      if (is_due_[v] != 0) return;
+    }
+    worker.changes.emplace_back(v, best);
+    worker.arcs_of_changes += graph_.in_arcs.length(v);
+  }
+
+  /// The neighbours of the changes are due in the next round, or all vertices if the changes have many arcs. Collective.
+  void change_labels(GraphPart& part) {
+    constexpr std::uint64_t kShareOfMany = 4;
+    std::uint64_t arcs = 0;
+    VertexSet changed(graph_.plan.mirrors_everywhere == 0 ? 0 : graph_.slot_count());
+    for (int thread = 0; thread < workers_.size(); ++thread) {
+      Worker& worker = workers_[thread];
+      part.count(std::exchange(worker.vertices, 0), std::exchange(worker.arcs, 0));
+      arcs += std::exchange(worker.arcs_of_changes, 0);
+      if (graph_.plan.mirrors_everywhere != 0)
+        for (const auto& change : worker.changes) changed.insert_new(change.first);
+    }
+    const bool are_many = part.reduce(arcs, core::Reduce::sum) * kShareOfMany > graph_.arc_count;
+    const auto make_due = [&](std::uint32_t slot) {
+      std::atomic_ref(is_due_[slot]).store(1, std::memory_order_relaxed);
+    };
+    std::ranges::fill(std::span(is_due_).subspan(graph_.local_count), 0);
+    part.team().run([&](int thread) {
+      for (const auto& [v, label] : workers_[thread].changes) {
+        labels[v] = label;
+        if (are_many) continue;
+        for (const Slot slot : graph_.in_arcs.row(v)) make_due(index(slot));
+      }
+      workers_[thread].changes.clear();
+    });
+    if (are_many) std::ranges::fill(is_due_, 1);
+    if (graph_.plan.mirrors_everywhere == 0) return;
+    part.update_mirrors(labels, &changed);
+    if (are_many) return;
+    VertexSet mirrors(graph_.slot_count());
+    for (std::uint32_t slot = graph_.local_count; slot < graph_.slot_count(); ++slot)
+      if (is_due_[slot] != 0) mirrors.insert_new(slot);
+    part.send_marks(Towards::owners, mirrors,
+                    [&](int, std::span<const std::uint32_t> vertices) { std::ranges::for_each(vertices, make_due); });
+  }
+
+  const DistributedGraph& graph_;
+  std::vector<std::uint8_t> is_due_; // by slot
+  PerThread<Worker> workers_;
+  CountAggregator waiting_{};
 };
 
 /// The vertices whose labels another round would change. Collective.
 std::uint64_t count_unsettled(const DistributedGraph& graph, core::ThreadTeam& team, std::span<const GlobalId> by_slot,
                               bool weighs) {
   constexpr std::size_t kRowsAtATime = 1024;
-  const Rows<Slot>& arcs = graph.in_arcs;
   std::atomic<std::uint64_t> count = 0;
-  team.for_blocks(graph.local_count, kRowsAtATime, [&](int, std::size_t begin, std::size_t end) {
-    std::vector<GlobalId> labels;
-    std::vector<WeightedLabel> weighted;
-    std::uint64_t changes = 0;
-    for (std::size_t v = begin; v < end; ++v) {
-      if (arcs.length(v) == 0) continue;
-      labels.resize(arcs.length(v));
-      std::ranges::transform(arcs.row(v), labels.begin(), [&](Slot from) { return by_slot[index(from)]; });
-      weighted.resize(weighs ? labels.size() : 0);
-      for (std::size_t i = 0; i < weighted.size(); ++i)
-        weighted[i] = {labels[i], std::abs(arcs.weights[arcs.start(v) + i])};
-      changes +=
-          (weighs ? heaviest_label(weighted, by_slot[v]) : most_frequent(labels, by_slot[v])) != by_slot[v] ? 1U : 0U;
-    }
-    count += changes;
+  core::agree(*graph.comm, [&] {
+    team.for_blocks(graph.local_count, kRowsAtATime, [&](int, std::size_t begin, std::size_t end) {
+      LabelsAround around(graph, by_slot, weighs);
+      std::uint64_t changes = 0;
+      for (std::size_t v = begin; v < end; ++v) changes += around.best_for(v) != by_slot[v] ? 1U : 0U;
+      count += changes;
+    });
   });
   return core::all_reduce_value(*graph.comm, count.load(), core::Reduce::sum);
 }
@@ -254,28 +365,32 @@ static AlgorithmRun propagate_labels(const DistributedGraph& graph, core::Thread
                                      const AlgorithmOptions& options, const RunOptions& run_options) {
   const bool weighs = graph.directed ? graph.signed_weights : graph.weighted; // else they are marks of directions
   if (weighs) require_non_negative_weights(graph, options.names, "communities need");
-  constexpr std::uint64_t kRoundsBeforeSettling = 10;
   const std::optional<std::uint64_t> stated = options.given(kLabelRounds);
-  const LabelRounds rounds{stated.value_or(kRoundsBeforeSettling), !stated};
   const auto take = [&](AlgorithmRun& done, std::span<const GlobalId> own) {
     done.result.columns.push_back(
         {"community", rows_on_threads(graph, team, [&](LocalId v) { return own[index(v)]; })});
     const std::vector<GlobalId> with_mirrors =
         graph.comm->size() > 1 ? values_by_slot(graph, own.first(graph.local_count)) : std::vector<GlobalId>();
     const std::span<const GlobalId> labels = graph.comm->size() > 1 ? with_mirrors : own;
-    if (const std::uint64_t unsettled = rounds.settles ? 0 : count_unsettled(graph, team, labels, weighs);
-        unsettled != 0)
+    if (const std::uint64_t unsettled = stated ? count_unsettled(graph, team, labels, weighs) : 0; unsettled != 0)
       done.report.aggregates.emplace_back("unsettled", static_cast<double>(unsettled));
     if (const std::optional<double> quality = modularity(graph, team, labels))
       done.report.aggregates.emplace_back("modularity", *quality);
   };
+  if (!stated) {
+    SettlingLabels program(graph, team, weighs);
+    AlgorithmRun done{run_part_program(program, graph, team, with_end(run_options, kMostUpdates)),
+                      table_of(ids_on_threads(graph, team))};
+    take(done, program.labels);
+    return done;
+  }
   const auto run = [&]<class Program>(Program program) {
-    Engine<Program> engine(graph, program, team, stated ? run_options : with_end(run_options, kMostUpdates));
+    Engine<Program> engine(graph, program, team, run_options);
     AlgorithmRun done{run_engine(graph, engine), table_of(ids_on_threads(graph, team))};
     take(done, std::as_const(engine).values());
     return done;
   };
-  return weighs ? run(WeightedLabelPropagation{rounds}) : run(LabelPropagation{rounds});
+  return weighs ? run(WeightedLabelPropagation{{*stated}}) : run(LabelPropagation{{*stated}});
 }
 
 Algorithm cdlp_algorithm() {

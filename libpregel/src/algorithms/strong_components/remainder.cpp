@@ -33,9 +33,7 @@ void Remainder::drop_decided() {
     std::size_t kept = begin;
     for (std::size_t i = begin; i < end; ++i) { // without a branch, which could not be predicted
       const std::uint32_t v = vertices[kept] = vertices[i];
-      const std::uint64_t is_live = states[v] != 0 ? 1 : 0;
-      kept += is_live;
-      components[v] = std::min(components[v], GlobalId{number(graph.slot_ids[v]) | -is_live});
+      kept += states[v] != 0 ? 1U : 0U;
     }
     ends[begin / length] = kept;
   });

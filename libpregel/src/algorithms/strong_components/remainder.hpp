@@ -55,7 +55,7 @@ struct Remainder {
   /// `known` has the component of each local vertex, or kNoVertex, and must outlive this. Collective.
   Remainder(GraphPart& whole, std::span<GlobalId> known);
 
-  /// Takes the vertices whose state is 0 out of `live`. Those without a component are their own.
+  /// Takes the vertices whose state is 0 out of `live`. Those without a component are their own, and keep kNoVertex.
   void drop_decided();
   /// Sets the state of each live vertex that lacks bits of `wanted` to next(state, heard), on all threads. `heard` has
   /// those bits of `wanted` that the arcs bring. Collective.
@@ -89,22 +89,28 @@ Remainder::Swept Remainder::sweep(std::uint8_t wanted, Next next) {
     constexpr std::uint64_t kShortRow = 8; // leaving such a row early would cost more than it saves
     const std::uint64_t* const offsets = graph.in_arcs.offsets.data();
     const Slot* const senders = graph.in_arcs.entries.data();
-    const ArcMarks marks(graph.in_arcs.weights);
     const auto state_of = [first = states.data()](std::uint32_t slot) { return std::atomic_ref(first[slot]); };
     std::uint64_t changed = 0, arcs_of_changed = 0, seen = 0;
-    for (const std::uint32_t v : std::span(live).subspan(begin, end - begin)) {
-      const std::uint8_t state = state_of(v).load(std::memory_order_relaxed);
-      unsigned heard = state & kFound;
-      for (std::uint64_t a = offsets[v], last = offsets[v + std::size_t{1}]; a < last && (heard & wanted) != wanted;) {
-        const std::uint64_t stop = std::min(last, a + kShortRow);
-        for (seen += stop - a; a < stop; ++a)
-          heard |= state_of(index(senders[a])).load(std::memory_order_relaxed) & marks[a] * 5;
+    graph.in_arcs.weights.visit([&](auto marks) {
+      for (const std::uint32_t v : std::span(live).subspan(begin, end - begin)) {
+        const std::uint8_t state = state_of(v).load(std::memory_order_relaxed);
+        const std::uint64_t first = offsets[v], last = offsets[v + std::size_t{1}];
+        unsigned heard = state & kFound;
+        std::uint64_t a = first;
+        for (std::uint64_t stop = first; a < last && (heard & wanted) != wanted;) {
+          for (stop = std::min(last, stop + kShortRow); a < stop; ++a) {
+            const int mark = std::is_pointer_v<decltype(marks)> ? static_cast<int>(marks[a]) : ArcMarks::kBoth;
+            heard |= state_of(index(senders[a])).load(std::memory_order_relaxed) & static_cast<unsigned>(mark) * 5;
+          }
+        }
+        const auto updated = static_cast<std::uint8_t>(next(state, heard & wanted));
+        const std::uint64_t has_changed = updated != state ? 1 : 0;
+        seen += a - first;
+        changed += has_changed;
+        arcs_of_changed += (last - first) & -has_changed;
+        state_of(v).store(updated, std::memory_order_relaxed);
       }
-      const auto updated = static_cast<std::uint8_t>(next(state, heard & wanted));
-      changed += updated != state ? 1 : 0;
-      arcs_of_changed += updated != state ? offsets[v + std::size_t{1}] - offsets[v] : 0;
-      state_of(v).store(updated, std::memory_order_relaxed);
-    }
+    });
     changes += changed;
     arcs_of_changes += arcs_of_changed;
     arcs += seen;

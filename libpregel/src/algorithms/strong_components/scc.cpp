@@ -27,11 +27,8 @@ class StrongComponents final : public PartProgram {
  public:
   explicit StrongComponents(const DistributedGraph& graph) : graph_(graph), components_(graph.local_count, kNoVertex) {}
 
-  /// By local vertex. A run that was cut short leaves each undecided vertex a component of its own.
-  [[nodiscard]] std::span<const GlobalId> finish() {
-    for (const std::uint32_t v : rest_->live) components_[v] = graph_.slot_ids[v];
-    return components_;
-  }
+  /// A run that was cut short leaves each undecided vertex a component of its own.
+  [[nodiscard]] GlobalId component_of(std::size_t v) const { return std::min(components_[v], graph_.slot_ids[v]); }
 
  private:
   void declare(PartState& state) override {
@@ -56,7 +53,15 @@ class StrongComponents final : public PartProgram {
     part.continue_if(has_work);
   }
 
-  [[nodiscard]] core::checkpoint::Part save() override { return save_values(graph_, elements_at(components_.data())); }
+  /// kNoVertex for a live vertex.
+  [[nodiscard]] GlobalId known_component_of(std::size_t v) const {
+    return rest_->states[v] == 0 ? component_of(v) : kNoVertex;
+  }
+
+  [[nodiscard]] core::checkpoint::Part save() override {
+    for (std::size_t v = 0; v < components_.size(); ++v) components_[v] = known_component_of(v);
+    return save_values(graph_, elements_at(components_.data()));
+  }
 
   void restore(GraphPart& part, const core::checkpoint::Part& tables) override {
     const bool is_old = core::checkpoint::require_table(tables, "vertices").has("last_computed");
@@ -88,14 +93,16 @@ class StrongComponents final : public PartProgram {
   void trace(TraceDetails& details, bool describe_vertices) const override {
     if (!describe_vertices) return;
     for (const LocalId v : graph_.ascending) {
-      const GlobalId component = components_[index(v)];
+      const GlobalId component = known_component_of(index(v));
       details.vertices.push_back({graph_.id_of(v), true, 0, component == kNoVertex ? "?" : trace_text(component), ""});
     }
   }
 
   void trim_while_it_pays() {
-    constexpr std::uint64_t kWorthAnother = 6; // a sweep has removed one in so many vertices
-    const auto next = [](std::uint8_t state, unsigned heard) { return heard == Remainder::kLive ? state : 0; };
+    constexpr std::uint64_t kWorthAnother = 6;                 // a sweep has removed one in so many vertices
+    const auto next = [](std::uint8_t state, unsigned heard) { // without a branch, which could not be predicted
+      return state & -unsigned{heard == Remainder::kLive};
+    };
     for (std::uint64_t left = graph_.vertex_count; left != 0;) {
       const std::uint64_t removed = rest_->sweep(Remainder::kLive, next).changed;
       rest_->drop_decided();
@@ -289,7 +296,7 @@ class StrongComponents final : public PartProgram {
   };
 
   const DistributedGraph& graph_;
-  core::HugeVector<GlobalId> components_; // by local vertex; kNoVertex while it is live
+  core::HugeVector<GlobalId> components_; // by local vertex; kNoVertex while it is live, or if it is alone
   std::unique_ptr<Remainder> rest_;
   core::HugeVector<std::uint64_t> colours_, groups_; // by slot: of this round, and of the one before if there was one
   core::UntouchedVector<Degrees> degrees_;           // by local vertex
@@ -305,7 +312,9 @@ static AlgorithmRun run_scc(const DistributedGraph& graph, core::ThreadTeam& tea
   require_directions_alone(graph, "scc");
   StrongComponents program(graph);
   RunReport report = run_part_program(program, graph, team, run_options);
-  return {std::move(report), table_of(ids_ascending(graph), NamedColumn{"component", rows(graph, program.finish())})};
+  const auto component = [&](LocalId v) { return program.component_of(index(v)); };
+  return {std::move(report),
+          table_of(ids_on_threads(graph, team), NamedColumn{"component", rows_on_threads(graph, team, component)})};
 }
 
 Algorithm scc_algorithm() {

@@ -244,10 +244,9 @@ Algorithm wcc_algorithm() {
           .meaning = {.result = ResultKind::groups, .accuracy = Accuracy::exact, .ignores_directions = true},
           .needs =
               [](const AlgorithmOptions& options) {
-                const bool compact = options.traits.may_be_compact;
                 return GraphNeeds{.path = MessagePath::both_ways,
-                                  .push = !compact || options.variant == "textbook",
-                                  .compact = compact};
+                                  .push = options.variant == "textbook",
+                                  .compact = options.traits.may_be_compact};
               },
           .run = run_wcc_with_barriers};
 }
