@@ -36,8 +36,8 @@ target_compile_options(superstep_warnings INTERFACE $<$<CONFIG:Release>:-falign-
 # By default GCC collects its garbage so often that this takes a tenth of its time for these sources. The value is in KiB.
 target_compile_options(superstep_warnings INTERFACE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=786432>)
 # For code outside of hot loops, as programs and the live view: the standard library checks positions in its containers too,
-# and -O1 compiles a tenth faster than -Os. Without -ffinite-loops it keeps an empty loop over the elements of a vector that is
-# freed: 0.2 s a rank for a graph of scale 22.
+# and -O1 compiles a tenth faster than -Os. It may keep an empty loop over the elements of a vector that is freed, even with
+# -ffinite-loops, so classes with large arrays define their destructors in files that have -O3.
 set(SUPERSTEP_COLD_FLAGS $<$<CONFIG:Release>:-O1> $<$<CONFIG:Release>:-ffinite-loops>)
 # On x86, GCC turns these on from -O2, and rejects a precompiled header that was built with other settings.
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)

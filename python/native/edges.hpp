@@ -40,6 +40,9 @@ struct EdgeArrays {
 [[nodiscard]] pregel::GraphInput input_of(const EdgeArrays& arrays, std::span<const pregel::GlobalId> ids,
                                           std::size_t part, std::size_t parts, core::ThreadTeam& team);
 
+/// Copies the `ids` on up to so many `threads`. False, with nothing of use in `to`, unless all are below 2^31. Local.
+[[nodiscard]] bool copy_short_ids(ArrayView ids, std::span<std::int32_t> to, int threads);
+
 /// One more than the largest number among the ends of the edges. Local.
 [[nodiscard]] std::uint64_t id_bound(const EdgeArrays& arrays);
 

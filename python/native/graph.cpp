@@ -28,6 +28,7 @@ namespace python {
 namespace {
 
 using core::detail::absolute_name;
+using pregel::detail::OppositeSearch;
 using pregel::detail::WeightNeed;
 
 /// This rank's share of the arrays. Collective.
@@ -143,7 +144,7 @@ bool Graph::lengths_change_graph(const core::Communicator& comm) {
   core::ThreadTeam team(options_.threads);
   pregel::GraphInput edges = share_of(comm, *arrays_, team);
   pregel::ReadNotes notes;
-  pregel::detail::merge_opposite_edges(comm, edges.edges, false, notes, team);
+  pregel::detail::merge_opposite_edges(comm, edges.edges, OppositeSearch::any, notes, team);
   return pregel::detail::has_unequal_opposite_weights(notes);
 }
 
@@ -287,7 +288,8 @@ void Graph::read(const core::Communicator& comm, core::ThreadTeam& team) {
   edges_ = std::move(edges.input);
 }
 
-pregel::GraphInput Graph::input(const core::Communicator& comm, core::ThreadTeam& team) {
+pregel::GraphInput Graph::input(const core::Communicator& comm, core::ThreadTeam& team,
+                                std::optional<std::uint64_t>* unconfirmed_pairs) {
   if (derived_) {
     if (!edges_)
       pregel::throw_on_all_ranks(pregel::GraphError(
@@ -309,8 +311,12 @@ pregel::GraphInput Graph::input(const core::Communicator& comm, core::ThreadTeam
     throw error;
   }
   pregel::GraphInput edges = share_ ? *std::exchange(share_, std::nullopt) : share_of(comm, *arrays_, team);
-  if (!build_.directed && !source().repeated_edges)
-    pregel::detail::merge_opposite_edges(comm, edges.edges, false, notes_, team);
+  if (!build_.directed && !source().repeated_edges) {
+    const bool samples = unconfirmed_pairs != nullptr;
+    const std::optional<std::uint64_t> pairs = pregel::detail::merge_opposite_edges(
+        comm, edges.edges, samples ? OppositeSearch::if_sampled : OppositeSearch::any, notes_, team);
+    if (samples) *unconfirmed_pairs = pairs;
+  }
   return pregel::clean_edges(comm, source(), std::move(edges), build_.directed, team);
 }
 
@@ -330,7 +336,8 @@ pregel::LoadedGraph Graph::build(const core::Communicator& comm, const pregel::G
     loaded.weights = weights_;
     return loaded;
   }
-  pregel::GraphInput edges = input(comm, team);
+  std::optional<std::uint64_t> pairs;
+  pregel::GraphInput edges = input(comm, team, options_.is_memory_limited() ? nullptr : &pairs);
   pregel::BuildOptions options = build_;
   options.needs = needs;
   pregel::placement_for(comm, source(), placement).apply_to(options);
@@ -340,6 +347,13 @@ pregel::LoadedGraph Graph::build(const core::Communicator& comm, const pregel::G
   loaded.id_type = notes_.id_type;
   loaded.weights = weights_;
   loaded.graph = pregel::build_graph(comm, std::move(edges), options, team);
+  if (pairs && *pairs != pregel::detail::count_joined_pairs(loaded.graph, team)) { // a few edges may be opposite
+    edges = input(comm, team);
+    if (pregel::detail::has_some_merged_rows(notes_)) {
+      loaded.graph = pregel::DistributedGraph();
+      loaded.graph = pregel::build_graph(comm, std::move(edges), options, team);
+    }
+  }
   loaded.seconds = core::all_reduce_value(comm, watch.seconds(), core::Reduce::max);
   return loaded;
 }
@@ -364,8 +378,8 @@ const pregel::LoadedGraph& Graph::built_for(const core::Communicator& comm, cons
   const auto serves = [&](const FormFacts& known) {
     const pregel::GraphNeeds& has = known.needs;
     const std::optional<pregel::GraphNeeds> wanted = needs_of_both(known);
-    return wanted && has.push == wanted->push && has.out_edges == wanted->out_edges && has.dense == wanted->dense &&
-           known.split <= wanted->hubs;
+    return wanted && has.has_push_arcs(directed()) == wanted->has_push_arcs(directed()) &&
+           has.out_edges == wanted->out_edges && has.dense == wanted->dense && known.split <= wanted->hubs;
   };
   if (const auto known = std::ranges::find_if(forms_, serves); known != forms_.end()) return known->loaded;
   // A job of several steps needs most forms once, and would hold several times its graph. So a large graph keeps only

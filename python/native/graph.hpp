@@ -113,7 +113,9 @@ class Graph {
   [[nodiscard]] jobs::PregelOptions with_absolute_paths() const;
   /// Forgets what was dealt to other ranks. Local.
   void move_to(const core::Communicator& comm);
-  [[nodiscard]] pregel::GraphInput input(const core::Communicator& comm, core::ThreadTeam& team);
+  /// With `unconfirmed_pairs`, a few opposite edges of arrays may stay; see pregel::detail::merge_opposite_edges().
+  [[nodiscard]] pregel::GraphInput input(const core::Communicator& comm, core::ThreadTeam& team,
+                                         std::optional<std::uint64_t>* unconfirmed_pairs = nullptr);
   void read(const core::Communicator& comm, core::ThreadTeam& team);
   /// Local.
   void take_weights_of(const core::Communicator& comm, EdgeArrays& arrays);

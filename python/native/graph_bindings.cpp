@@ -291,6 +291,9 @@ void write_graph(Graph& graph, Runtime& runtime, const std::string& path, const 
 } // namespace
 
 void bind_graphs(py::module_& module) {
+  module.def("copy_short_ids", [](const py::buffer& ids, const py::object& to, int threads) {
+    return copy_short_ids(view_of(ids), elements_of<std::int32_t>(to), threads);
+  });
   pregel::add_algorithms(learn::algorithms());
   add_array_programs_to_table();
   bind_vertex_programs(module);

@@ -9,7 +9,7 @@ namespace python {
 
 /// Gives the free part of the heap back, unless this rank has few arcs. Local.
 inline void trim_heap_after_step(std::uint64_t arcs) {
-  constexpr std::uint64_t kWorthTrimming = std::uint64_t{1} << 17;
+  constexpr std::uint64_t kWorthTrimming = std::uint64_t{1} << 22;
   if (arcs > kWorthTrimming) malloc_trim(0);
 }
 

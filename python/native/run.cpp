@@ -101,7 +101,8 @@ class GraphJob final : public jobs::AlgorithmList {
   void attempt() override {
     const pregel::LoadedGraph* loaded = nullptr;
     while_loading([&] {
-      jobs::GraphUser user = jobs::graph_users(o_).front();
+      jobs::GraphUser user = jobs::graph_users(o_, jobs::GraphForm::compact_if_possible).front();
+      user.needs.compact = false; // later algorithms may share the graph
       if (request_.program != nullptr && request_.program->both_ways) user.needs.path = pregel::MessagePath::both_ways;
       if (request_.vertex_program) user.needs = request_.vertex_program->needs;
       if (o_.changes.any()) user.needs = pregel::kNeedsOfFollowing;

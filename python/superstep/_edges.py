@@ -9,6 +9,7 @@ from typing import Any
 
 import numpy as np
 
+from . import _native  # type: ignore[attr-defined]
 from ._attributes import arrays_of
 from ._names import ArrowNames, Names, hint_for, positions_of, threads_for
 from ._runtime import InputError, agree, gather_for, size
@@ -123,9 +124,10 @@ def real_weights(values: Any, count: int) -> np.ndarray:
     return weight
 
 
-def _copy_of_ids(ids: np.ndarray) -> np.ndarray:
+def _copy_of_ids(ids: np.ndarray, threads: int) -> np.ndarray:
     """The graph is built later, and must not change with the user's arrays. Ids take 32 bits if they fit."""
-    return np.array(ids, np.int32 if len(ids) and ids.itemsize > 4 and ids.max() < 2**31 else ids.dtype)
+    short = np.empty(len(ids), np.int32)
+    return short if _native.copy_short_ids(ids, short, threads) else ids.copy()
 
 
 def local_edges(source: Any, target: Any, weight: Any, vertices: Any, threads: int = 1) -> Edges:
@@ -175,7 +177,7 @@ def edges_of(source: Any, target: Any, weight: Any, vertices: Any, whole: bool |
     def own() -> Edges:
         edges = local_edges(source, target, weight, vertices, threads)
         if edges.names is None:
-            edges.source, edges.target = _copy_of_ids(edges.source), _copy_of_ids(edges.target)
+            edges.source, edges.target = _copy_of_ids(edges.source, threads), _copy_of_ids(edges.target, threads)
         if edges.weight is not None and not isinstance(weight, list):
             edges.weight = edges.weight.copy()
         if columns is not None:

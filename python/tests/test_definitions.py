@@ -29,6 +29,13 @@ def test_opposite_rows_are_one_edge(tmp_path):
     assert Graph.from_networkx(nx.MultiGraph([(1, 2), (2, 1)])).degree().to_dict() == {1: 2, 2: 2}
 
 
+@pytest.mark.parametrize("last, degrees", [((8, 7), (2, 2)), ((7, 8), (3, 3)), ((7, 7), (4, 2))])
+def test_one_opposite_row_among_many_is_found(last, degrees):
+    edges = [*((v, v + 1) for v in range(50_000)), (50_000, 0), last]
+    found = Graph.from_arrays(*zip(*edges, strict=True), directed=False).degree().to_dict()
+    assert (found[7], found[8]) == degrees
+
+
 def test_opposite_rows_that_differ_are_refused_where_that_matters():
     graph = Graph.from_arrays(*MUTUAL, [5.0, 3.0, 1.0, 1.0], directed=False)
     assert graph.sssp(1).to_dict() == {1: 0, 2: 3, 3: 4}

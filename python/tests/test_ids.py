@@ -382,3 +382,12 @@ def test_array_programs():
     assert superstep.pregel(chain("names"), lambda v: v.places, **least).values.tolist() == [0] * 4
     is_least = superstep.pregel(chain("names"), 0, send=lambda x, v: v.ids, fold="min", apply=lambda x, received, v: v.ids < received)
     assert is_least.values.tolist() == [True, False, False, False]
+
+
+@pytest.mark.parametrize("dtype, last", [(np.int64, 2**31 - 1), (np.int64, 2**31), (np.uint32, 2**31), (np.uint64, 2**63)])
+def test_one_long_id_at_the_end_of_a_strided_array(dtype, last):
+    edges = np.zeros((600_000, 2), dtype)
+    edges[-1] = 1, last
+    graph = Graph.from_arrays(edges[:, 0], edges[:, 1], threads=2)
+    edges[-1] = 0
+    assert graph.wcc().to_dict() == {0: 0, 1: 1, last: 1}

@@ -17,6 +17,8 @@ void take_requests(const core::ExchangeCounts& exchange, ExchangePlan& plan) {
 void fill_mirrors_of(ExchangePlan& plan, std::uint32_t local_count) {
   core::UntouchedVector<std::uint64_t>& offsets = plan.mirrors_of.offsets;
   offsets.assign(local_count + std::size_t{1}, 0);
+  plan.mirrors_of.entries.clear();
+  if (plan.send_vertices.empty()) return;
   const auto vertex = [&](std::size_t i) { return index(plan.send_vertices[i]); };
   std::uint64_t* const next = offsets.data() + 1; // by vertex: its count, then its next place, at last its end
   core::in_batches(0, plan.send_vertices.size(), vertex, [=](std::size_t, std::size_t v) { ++next[v]; });

@@ -7,6 +7,13 @@
 
 namespace pregel {
 
+DistributedGraph::DistributedGraph() = default;
+DistributedGraph::DistributedGraph(const DistributedGraph&) = default;
+DistributedGraph::DistributedGraph(DistributedGraph&&) noexcept = default;
+DistributedGraph& DistributedGraph::operator=(const DistributedGraph&) = default;
+DistributedGraph& DistributedGraph::operator=(DistributedGraph&&) noexcept = default;
+DistributedGraph::~DistributedGraph() = default;
+
 int DistributedGraph::owner_of(Slot slot) const noexcept {
   if (pregel::index(slot) < local_count) return comm->rank();
   const std::size_t mirror = pregel::index(slot) - local_count;

@@ -300,8 +300,15 @@ static ArcSegments divide_arcs(const DistributedGraph& graph, const GraphNeeds& 
   segments.senders.entries.reserve(in.entries.size()); // pages that stay unused cost nothing
   segments.runs.entries.reserve(in.entries.size());
   if (!write_segments(graph, tile_side, team, segments)) return {};
-  segments.senders.entries.shrink_to_fit();
-  segments.runs.entries.shrink_to_fit();
+  const auto shrink_to_fit = [&]<class T>(core::UntouchedVector<T>& entries) {
+    core::UntouchedVector<T> fitting(entries.size());
+    on_shares(team, entries.size(), [&](std::size_t begin, std::size_t end) {
+      std::copy(entries.data() + begin, entries.data() + end, fitting.data() + begin);
+    });
+    entries = std::move(fitting);
+  };
+  shrink_to_fit(segments.senders.entries);
+  shrink_to_fit(segments.runs.entries);
   return segments;
 }
 

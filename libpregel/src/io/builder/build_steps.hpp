@@ -74,14 +74,17 @@ void announce_sources(DistributedGraph& graph);
 [[nodiscard]] std::vector<std::uint32_t> uses_from_owners(const core::Communicator& comm,
                                                           const Partitioner& partitioner,
                                                           const Rows<std::uint32_t>& by_id);
+/// The same on one rank. GraphError for a degree that is too large. Local.
+[[nodiscard]] std::vector<std::uint32_t> lengths_of_rows(const Rows<std::uint32_t>& by_id, core::ThreadTeam& team);
 /// For rows that have been sorted by id: inserts the ids that have arcs, or `uses`, into `index`. Local.
-void index_rows(const Rows<std::uint32_t>& by_id, std::span<const std::uint32_t> uses, IdIndex& index);
+void index_rows(const Rows<std::uint32_t>& by_id, std::span<const std::uint32_t> uses, core::ThreadTeam& team,
+                IdIndex& index);
 /// Makes those rows and `uses` go by the ordinals of `ids`. The entries stay ids. Local.
 void keep_rows_of(std::span<const std::uint64_t> ids, Rows<std::uint32_t>& by_id, std::vector<std::uint32_t>& uses);
 
 /// Numbers the slots: local vertices by descending number of arcs in (or of uses as a sender, whichever is larger),
 /// those for which BuildOptions::is_lost holds after the others; then mirrors, grouped by owner, by descending number of uses.
-/// Where near ids are neighbours, only hubs leave the vicinity of their ids. Where memory is short, each group is in order
+/// Where near ids are neighbours, only hubs leave the vicinity of their ids. Rows of one length follow each other. Where memory is short, each group is in order
 /// of id. Local.
 void assign_slots(const SortedArcs& arcs, const BuildOptions& options, core::ThreadTeam& team, Ordinals& ordinals,
                   DistributedGraph& graph);

@@ -98,10 +98,14 @@ ArcLabel label_for(const BuildOptions& options) {
   return options.needs.weights ? ArcLabel::signed_weight : ArcLabel::direction;
 }
 
+/// Whether a few tables of some megabytes are of no concern.
+bool has_ample_room() {
+  return !core::detail::is_short_of_memory() && core::detail::has_room(std::uint64_t{1} << 30);
+}
+
 /// Gives the free part of the heap back. That of a rank with few arcs is not worth the page faults of its next use.
 void trim_heap(std::uint64_t arcs) {
-  constexpr std::uint64_t kWorthTrimming = std::uint64_t{1} << 17;
-  if (arcs > kWorthTrimming) malloc_trim(0);
+  if (arcs > std::uint64_t{1} << (has_ample_room() ? 22U : 17U)) malloc_trim(0);
 }
 
 /// Calls visit(edge, weight) for one of `gap` edges on average. Even gaps could fall in step with rows that a table has in
@@ -114,10 +118,14 @@ void visit_sample(const EdgeBlocks& edges, std::uint64_t gap, const Visit& visit
 }
 
 /// Whether ids can be sorted as they are: tables by id, of 16 bytes an id together, are small beside the `arcs` of a
-/// rank, and no narrow range of ids has many of them, which the sort would hold three times. Collective.
-bool are_ids_dense(const DistributedGraph& graph, const EdgeBlocks& edges, std::uint64_t arcs) {
-  constexpr std::uint64_t kRanges = 256, kFullestRange = 8, kSamples = 4096;
-  if (graph.largest_id >= std::min(arcs / kArcsOfADenseId, kCompactIds / 2)) return false;
+/// rank, and no narrow range of ids has many of them, which the sort would hold three times. On one rank the tables are also
+/// small if all ids are vertices, as those of names are. Collective.
+bool are_ids_dense(const DistributedGraph& graph, const GraphInput& input, std::uint64_t arcs) {
+  constexpr std::uint64_t kRanges = 256, kFullestRange = 8, kSamples = 4096, kFewIds = std::uint64_t{1} << 22;
+  const EdgeBlocks& edges = input.edges;
+  const bool has_small_tables =
+      graph.comm->size() == 1 && (input.names || graph.largest_id < kFewIds) && has_ample_room();
+  if (graph.largest_id >= std::min(has_small_tables ? arcs : arcs / kArcsOfADenseId, kCompactIds / 2)) return false;
   std::array<std::uint64_t, kRanges> ends{};
   const auto count = [&](Edge edge, double) {
     for (const GlobalId id : {edge.source, edge.target}) ++ends[number(id) * kRanges / (graph.largest_id + 1)];
@@ -156,7 +164,7 @@ struct ArcGathering {
   [[nodiscard]] SortedArcs sorted_arcs() {
     if constexpr (Compact<Routed>) {
       using Short = PieceSorter<Routed, ShortFormOf<Routed>>;
-      if (are_ids_dense(graph, input.edges, expected_arcs)) {
+      if (are_ids_dense(graph, input, expected_arcs)) {
         const bool is_short = Short::holds(2 * rules.packing.bits);
         if (needs_disk(is_short ? sizeof(ShortFormOf<Routed>) : sizeof(Routed))) return sort_on_disk();
         return is_short ? sort_then_index<Short>() : sort_then_index<PieceSorter<Routed>>();
@@ -235,13 +243,17 @@ struct ArcGathering {
     route([&](int thread, std::span<const Routed> arcs) { sorters[static_cast<std::size_t>(thread)].add(arcs); });
     SortedArcs sorted = sort_by_ids(std::move(sorters), rules, repeats, graph.largest_id, team);
     const bool is_alone = core::all_reduce_value(*graph.comm, team.size(), core::Reduce::max) == 1;
-    ordinals.uses = rules.symmetric && is_alone && is_hashed(graph.partitioner.kind())
-                        ? uses_from_owners(*graph.comm, graph.partitioner, sorted.rows)
-                        : core::agree(*graph.comm, [&] { return count_uses(sorted, graph.largest_id + 1, {}, team); });
-    index_rows(sorted.rows, ordinals.uses, graph.index);
+    if (rules.symmetric && graph.comm->size() == 1)
+      ordinals.uses = lengths_of_rows(sorted.rows, team);
+    else if (rules.symmetric && is_alone && is_hashed(graph.partitioner.kind()))
+      ordinals.uses = uses_from_owners(*graph.comm, graph.partitioner, sorted.rows);
+    else
+      ordinals.uses = core::agree(*graph.comm, [&] { return count_uses(sorted, graph.largest_id + 1, {}, team); });
+    index_rows(sorted.rows, ordinals.uses, team, graph.index);
     if (!rules.symmetric) announce_sources(graph); // else each has a row
     finish_index();
-    keep_rows_of(ordinals.ids, sorted.rows, ordinals.uses);
+    sorted.entries_are_ids = ordinals.ids.size() != ordinals.uses.size(); // else each id is its ordinal
+    if (sorted.entries_are_ids) keep_rows_of(ordinals.ids, sorted.rows, ordinals.uses);
     return sorted;
   }
 

@@ -157,16 +157,31 @@ std::vector<std::uint32_t> uses_from_owners(const core::Communicator& comm, cons
   return uses;
 }
 
-void index_rows(const Rows<std::uint32_t>& by_id, std::span<const std::uint32_t> uses, IdIndex& index) {
-  std::array<std::uint64_t, 1024> ids; // chosen without a branch, which could not be predicted
-  for (std::size_t begin = 0; begin < uses.size(); begin += ids.size()) {
+std::vector<std::uint32_t> lengths_of_rows(const Rows<std::uint32_t>& by_id, core::ThreadTeam& team) {
+  std::vector<std::uint32_t> lengths = touched_table<std::uint32_t>(by_id.row_count(), team);
+  on_shares(team, lengths.size(), [&](std::size_t begin, std::size_t end) {
+    for (std::size_t id = begin; id < end; ++id) {
+      if (by_id.length(id) > ~0U) throw_degree_too_large(id);
+      lengths[id] = static_cast<std::uint32_t>(by_id.length(id));
+    }
+  });
+  return lengths;
+}
+
+// No two blocks share a word of a bitmap.
+void index_rows(const Rows<std::uint32_t>& by_id, std::span<const std::uint32_t> uses, core::ThreadTeam& team,
+                IdIndex& index) {
+  constexpr std::size_t kBlock = 4096;
+  core::ThreadTeam alone(1);
+  (index.is_shareable() ? team : alone).for_blocks(uses.size(), kBlock, [&](int, std::size_t begin, std::size_t end) {
+    std::array<std::uint64_t, kBlock> ids; // chosen without a branch, which could not be predicted
     std::size_t count = 0;
-    for (std::size_t id = begin; id < std::min(begin + ids.size(), uses.size()); ++id) {
+    for (std::size_t id = begin; id < end; ++id) {
       ids[count] = id;
       count += (uses[id] | by_id.length(id)) != 0 ? 1U : 0U;
     }
     index.insert_each(count, [&](std::size_t i) { return ids[i]; });
-  }
+  });
 }
 
 // An ordinal is never above its id, so both arrays shrink in place.
@@ -225,20 +240,20 @@ bool has_locality(const SortedArcs& arcs, std::span<const std::uint64_t> ids) {
 
 constexpr std::uint32_t kLeastHubWeight = 255; // in a graph with locality
 
-/// Sorts each window of `ordinals` by descending weight. Neighbours stay within the cache, and rows of one length still
-/// follow each other, so that the ends of their loops are predicted.
+/// Sorts each window of `ordinals` by descending key_of(ordinal), which is at most kLeastHubWeight. Neighbours stay within
+/// the cache, and rows of one length still follow each other, so that the ends of their loops are predicted.
 /// Calls assign(ordinal, its new place) for the windows that begin at `first` .. `last`-1.
-template <class Assign>
-void sort_windows(std::span<std::uint32_t> ordinals, std::size_t first, std::size_t last,
-                  std::span<const std::uint32_t> weights, const Assign& assign) {
+template <class KeyOf, class Assign>
+void sort_windows(std::span<std::uint32_t> ordinals, std::size_t first, std::size_t last, const KeyOf& key_of,
+                  const Assign& assign) {
   constexpr std::size_t kWindow = 512;
-  std::array<std::uint32_t, kWindow> copy;
+  std::array<std::uint32_t, kWindow> copy, places;
   for (std::size_t begin = (first + kWindow - 1) / kWindow * kWindow; begin < last; begin += kWindow) {
     const std::span<std::uint32_t> window = ordinals.subspan(begin, std::min(kWindow, ordinals.size() - begin));
     std::array<std::uint32_t, kLeastHubWeight + 1> next{};
-    for (const std::uint32_t o : window) ++next[kLeastHubWeight - weights[o]];
+    for (std::size_t i = 0; i < window.size(); ++i) ++next[places[i] = kLeastHubWeight - key_of(window[i])];
     std::exclusive_scan(next.begin(), next.end(), next.begin(), 0U);
-    for (const std::uint32_t o : window) copy[next[kLeastHubWeight - weights[o]]++] = o;
+    for (std::size_t i = 0; i < window.size(); ++i) copy[next[places[i]]++] = window[i];
     for (std::size_t i = 0; i < window.size(); ++i) assign(copy[i], begin + i);
   }
 }
@@ -308,10 +323,17 @@ void assign_slots(const SortedArcs& arcs, const BuildOptions& options, core::Thr
       order.emplace_back(~weights[o], o);
     std::ranges::sort(order);
     for (std::uint32_t slot = begin; slot < end; ++slot) assign(order[slot - begin].second, slot);
-    if (!is_local) continue;
+    // The weight of a vertex with arcs one way does not tell the length of its row.
+    const bool by_length =
+        options.directed && options.needs.path != MessagePath::both_ways && group < kFirstMirrorGroup;
+    if (!is_local && !by_length) continue;
+    const auto key_of = [&](std::uint32_t o) {
+      return by_length ? static_cast<std::uint32_t>(std::min<std::uint64_t>(sorted.length(o), kLeastHubWeight))
+                       : weights[o];
+    };
     const auto light = std::span(ordinals.ordinal_of_slot).subspan(end, first[(group + 1) * classes] - end);
     on_shares(team, light.size(), [&](std::size_t from, std::size_t to) {
-      sort_windows(light, from, to, weights,
+      sort_windows(light, from, to, key_of,
                    [&](std::uint32_t o, std::size_t place) { assign(o, static_cast<std::uint32_t>(end + place)); });
     });
   }
@@ -330,6 +352,11 @@ void assign_slots(const SortedArcs& arcs, const BuildOptions& options, core::Thr
     graph.plan.receive_offsets.push_back(first[group * classes] - graph.local_count);
   if (is_compact(options.needs)) return;
   graph.ascending = touched_table<LocalId>(graph.local_count, team);
+  if (graph.local_count == count) {
+    return on_shares(team, count, [&](std::size_t begin, std::size_t end) {
+      for (std::size_t o = begin; o < end; ++o) graph.ascending[o] = LocalId{graph.slot_of_ordinal[o]};
+    });
+  }
   for (std::size_t o = 0, found = 0; found < graph.local_count;
        found += graph.slot_of_ordinal[o++] < graph.local_count ? 1U : 0U)
     graph.ascending[found] = LocalId{graph.slot_of_ordinal[o]};

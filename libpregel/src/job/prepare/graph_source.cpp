@@ -160,8 +160,10 @@ GraphEdges read_edges(const core::Communicator& comm, const GraphSource& source,
   else
     read_file(comm, source, team, edges);
   set_policies(source, edges.build);
-  if (may_list_both_ways(comm, source, edges))
-    detail::merge_opposite_edges(comm, edges.input.edges, source.file.edge_rows != nullptr, edges.notes, team);
+  if (may_list_both_ways(comm, source, edges)) {
+    const auto search = source.file.edge_rows ? detail::OppositeSearch::all_or_none : detail::OppositeSearch::any;
+    detail::merge_opposite_edges(comm, edges.input.edges, search, edges.notes, team);
+  }
   edges.weights.origin = detail::merged_origin(edges.weights.origin, source);
   edges.weighted = edges.weights.origin != WeightOrigin::none;
   if (edges.weights.origin == WeightOrigin::counts)

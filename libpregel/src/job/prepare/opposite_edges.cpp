@@ -1,4 +1,4 @@
-// One pass over the edges settles the usual inputs: those that list each edge once in a fixed order of its ends, and
+// Counts settle the usual inputs: those that list each edge once in a fixed order of its ends, and
 // those that list all edges both ways. Hashes settle those without opposite edges. Otherwise the edges between two
 // vertices meet in a bucket that the pair chooses.
 #include "opposite_edges.hpp"
@@ -15,6 +15,7 @@
 #include <hwy/contrib/sort/vqsort.h>
 #include <malloc.h>
 
+#include "core/avx2_dispatch.hpp"
 #include "core/detail/threads/memory_budget.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
@@ -53,7 +54,6 @@ std::uint64_t hash_of_edge(std::uint64_t pair, bool descends) {
 
 struct Orientation {
   std::uint64_t ascending = 0, descending = 0; ///< edges whose source is below their target, and above it
-  std::uint64_t imbalance = 0;                 ///< the hashes of the former less those of the latter
   std::vector<std::uint64_t> sample{};         ///< hash_of_edge() for this rank's edges between one pair in 256
 };
 
@@ -76,28 +76,48 @@ void for_pieces(const EdgeBlocks& edges, core::ThreadTeam& team, const Visit& vi
 
 /// Collective.
 Orientation orientation_of(const core::Communicator& comm, const EdgeBlocks& edges, core::ThreadTeam& team) {
+  constexpr std::uint64_t kOddMultiplier = 0x9e3779b97f4a7c15ULL;
   std::vector<Orientation> of_threads(static_cast<std::size_t>(team.size()));
-  for_pieces(edges, team, [&](std::size_t thread, std::size_t, auto sources, const auto& targets, const auto& weights) {
-    Orientation found = std::move(of_threads[thread]);
-    for (std::size_t i = 0; i < sources.size(); ++i) {
-      const std::uint64_t up = sources[i] < targets[i] ? 1 : 0, down = sources[i] > targets[i] ? 1 : 0;
-      const std::uint64_t pair = hash_of_pair(number(sources[i]), number(targets[i]));
+  for_pieces(edges, team, [&](std::size_t thread, std::size_t, auto sources, const auto& targets, const auto&) {
+    Orientation& found = of_threads[thread];
+    core::dispatch([&] {
+      std::uint64_t up = 0, down = 0;
+      for (std::size_t i = 0; i < sources.size(); ++i) {
+        up += std::uint64_t{number(sources[i]) < number(targets[i])};
+        down += std::uint64_t{number(sources[i]) > number(targets[i])};
+      }
       found.ascending += up;
       found.descending += down;
-      const std::uint64_t with_weight = core::mix64(pair + std::bit_cast<std::uint64_t>(weights[i]));
-      found.imbalance += (up - down) * with_weight;
-      if (with_weight >> 56U == 0) found.sample.push_back(hash_of_edge(pair, down != 0));
+    });
+    for (std::size_t i = 0; i < sources.size(); ++i) {
+      const std::uint64_t source = number(sources[i]), target = number(targets[i]);
+      if ((source + target + 1) * kOddMultiplier >> 56U == 0) [[unlikely]]
+        found.sample.push_back(hash_of_edge(hash_of_pair(source, target), source > target));
     }
-    of_threads[thread] = std::move(found);
   });
-  std::array<std::uint64_t, 3> sums{};
+  std::array<std::uint64_t, 2> sums{};
   std::vector<std::uint64_t> sample;
   for (const Orientation& found : of_threads) {
-    sums = {sums[0] + found.ascending, sums[1] + found.descending, sums[2] + found.imbalance};
+    sums = {sums[0] + found.ascending, sums[1] + found.descending};
     sample.insert(sample.end(), found.sample.begin(), found.sample.end());
   }
   core::all_reduce(comm, std::span<std::uint64_t>(sums), core::Reduce::sum);
-  return {sums[0], sums[1], sums[2], std::move(sample)};
+  return {sums[0], sums[1], std::move(sample)};
+}
+
+/// Whether the ascending edges and their weights have the same sum of hashes as the descending ones. Collective.
+bool are_balanced(const core::Communicator& comm, const EdgeBlocks& edges, core::ThreadTeam& team) {
+  std::atomic<std::uint64_t> imbalance = 0;
+  for_pieces(edges, team, [&](std::size_t, std::size_t, auto sources, const auto& targets, const auto& weights) {
+    std::uint64_t sum = 0;
+    for (std::size_t i = 0; i < sources.size(); ++i) {
+      const std::uint64_t up = sources[i] < targets[i] ? 1 : 0, down = sources[i] > targets[i] ? 1 : 0;
+      const std::uint64_t pair = hash_of_pair(number(sources[i]), number(targets[i]));
+      sum += (up - down) * core::mix64(pair + std::bit_cast<std::uint64_t>(weights[i]));
+    }
+    imbalance += sum;
+  });
+  return core::all_reduce_value(comm, imbalance.load(), core::Reduce::sum) == 0;
 }
 
 /// Whether two of the `hashes` may differ in their last bit alone. A table of two bits for each leaves few to sort. Local.
@@ -287,8 +307,8 @@ std::vector<PairedEdges> pair_on_owners(const core::Communicator& comm, EdgeBloc
 
 } // namespace
 
-void merge_opposite_edges(const core::Communicator& comm, EdgeBlocks& edges, bool have_columns, ReadNotes& notes,
-                          core::ThreadTeam& team) {
+std::optional<std::uint64_t> merge_opposite_edges(const core::Communicator& comm, EdgeBlocks& edges,
+                                                  OppositeSearch search, ReadNotes& notes, core::ThreadTeam& team) {
   const auto note = [&](const char* outcome) { // arrays are merged again for each form of their graph
     if (chosen_in(notes.plan, kOppositeEdges).empty())
       notes.plan.choose(kOppositeEdges, outcome, tables::Basis::stated);
@@ -297,13 +317,17 @@ void merge_opposite_edges(const core::Communicator& comm, EdgeBlocks& edges, boo
     return core::all_reduce_value(comm, here ? 1 : 0, core::Reduce::max) != 0;
   };
   const Orientation orientation = orientation_of(comm, edges, team);
-  if (orientation.ascending == 0 || orientation.descending == 0) return;
-  if (orientation.ascending == orientation.descending && orientation.imbalance == 0) {
+  if (orientation.ascending == 0 || orientation.descending == 0) return {};
+  if (orientation.ascending == orientation.descending && are_balanced(comm, edges, team)) {
     core::agree(comm, [&] { drop_descending(edges); });
-    return note(kAllPairs);
+    note(kAllPairs);
+    return {};
   }
-  if (have_columns || !(may_have_twins(comm, orientation.sample, team) || may_have_opposite_edges(comm, edges, team)))
-    return;
+  if (search == OppositeSearch::all_or_none) return {};
+  if (!may_have_twins(comm, orientation.sample, team)) {
+    if (search == OppositeSearch::if_sampled) return orientation.ascending + orientation.descending;
+    if (!may_have_opposite_edges(comm, edges, team)) return {};
+  }
   const bool weighted = on_any_rank(edges.weighted());
   const bool is_short = !weighted && !on_any_rank(edges.largest_id() >> 32U != 0);
   if (edges.size() == 0) edges = EdgeBlocks(weighted);
@@ -319,6 +343,23 @@ void merge_opposite_edges(const core::Communicator& comm, EdgeBlocks& edges, boo
     edges.splice(std::move(some.kept));
     if (are_unequal) edges.splice(std::move(some.copies));
   }
+  return {};
+}
+
+std::uint64_t count_joined_pairs(const DistributedGraph& graph, core::ThreadTeam& team) {
+  constexpr std::size_t kRowsAtATime = 8192;
+  std::atomic<std::uint64_t> ends = 0;
+  team.for_blocks(graph.local_count, kRowsAtATime, [&](int, std::size_t begin, std::size_t end) {
+    std::uint64_t count = 0;
+    for (auto v = static_cast<std::uint32_t>(begin); v < end; ++v) {
+      const std::span<const Slot> row = graph.in_arcs.row(v);
+      count += !row.empty() && row[0] != Slot{v} ? 1U : 0U;
+      for (std::size_t a = 1; a < row.size(); ++a)
+        count += (row[a] != row[a - 1] ? 1U : 0U) & (row[a] != Slot{v} ? 1U : 0U);
+    }
+    ends += count;
+  });
+  return core::all_reduce_value(*graph.comm, ends.load(), core::Reduce::sum) / 2;
 }
 
 bool has_some_merged_rows(const ReadNotes& notes) {

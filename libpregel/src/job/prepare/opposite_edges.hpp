@@ -2,6 +2,9 @@
 // to_undirected(), while two rows `u v` are parallel edges.
 #pragma once
 
+#include <cstdint>
+#include <optional>
+
 #include "core/mpi/communicator.hpp"
 #include "core/threads/thread_team.hpp"
 #include "pregel/detail/graph/input/graph_input.hpp"
@@ -9,14 +12,24 @@
 namespace pregel {
 
 struct Algorithm;
+struct DistributedGraph;
 
 namespace detail {
 
+/// Which inputs have their opposite edges merged.
+enum class OppositeSearch : std::uint8_t {
+  any,
+  all_or_none, ///< only one that lists every edge both ways, as its rows have columns of their own
+  if_sampled   ///< not one whose sample has none, as the graph that is built of it will tell for less
+};
+
 /// Pairs each edge `u v` with an edge `v u`, as far as there are such, and keeps one of the two. If the weights of some
-/// pair differ, the rows are no copies of each other, and all stay. So do rows that `have_columns` of their own, unless
-/// every edge is listed both ways. The `notes` record what was found. Collective.
-void merge_opposite_edges(const core::Communicator& comm, EdgeBlocks& edges, bool have_columns, ReadNotes& notes,
-                          core::ThreadTeam& team);
+/// pair differ, the rows are no copies of each other, and all stay. The `notes` record what was found. If it has only looked
+/// at a sample, it returns the number of edges that are no loops, for count_joined_pairs() to confirm. Collective.
+std::optional<std::uint64_t> merge_opposite_edges(const core::Communicator& comm, EdgeBlocks& edges,
+                                                  OppositeSearch search, ReadNotes& notes, core::ThreadTeam& team);
+/// The pairs of vertices that have an edge in an undirected graph; fewer if it has a vertex cut. Collective.
+[[nodiscard]] std::uint64_t count_joined_pairs(const DistributedGraph& graph, core::ThreadTeam& team);
 /// Whether some but not all edges were listed both ways, and are merged. Who needs their columns reads them again. Local.
 [[nodiscard]] bool has_some_merged_rows(const ReadNotes& notes);
 /// For a subgraph: adds to its `notes` what those of the `whole` graph say of opposite edges. Local.

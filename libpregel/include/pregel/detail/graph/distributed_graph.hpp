@@ -65,6 +65,14 @@ struct PlanReasons {
 
 /// One rank's part of a graph, made by build_graph().
 struct DistributedGraph {
+  // Compiled once, with the optimisation that removes the empty loop over the elements of each array that is freed.
+  DistributedGraph();
+  DistributedGraph(const DistributedGraph&);                ///< copies all arrays
+  DistributedGraph(DistributedGraph&&) noexcept;            ///< copies no array
+  DistributedGraph& operator=(const DistributedGraph&);     ///< copies all arrays
+  DistributedGraph& operator=(DistributedGraph&&) noexcept; ///< copies no array
+  ~DistributedGraph();
+
   const core::Communicator* comm = nullptr;       ///< must outlive the graph
   Partitioner partitioner = Partitioner::hash(1); ///< the owner of every vertex
 
