@@ -1,5 +1,6 @@
 // Parts::read().
 #include <algorithm>
+#include <atomic>
 #include <limits>
 #include <memory>
 
@@ -175,12 +176,13 @@ class Parts::Reading {
     const std::size_t served = (readers_ + streams_.size() - 1) / streams_.size();
     const std::size_t first = reader * served;
     std::vector<std::string> for_rank(counts.size());
+    blocks.clear();
     for (std::size_t k = 0; k < served * threads_ && next_stream_ < streams_.size();) {
       const std::size_t part = streams_[next_stream_];
-      if (!stream_)
-        stream_ = std::make_unique<InflatedLines>(parts_.all()[part].path, place_of(part), limits_, shape_of(part));
       const std::size_t before = k;
       noting_faults(0, [&] {
+        if (!stream_)
+          stream_ = std::make_unique<InflatedLines>(parts_.all()[part].path, place_of(part), limits_, shape_of(part));
         const std::optional<LineBlock> block = stream_->next();
         if (!block) return;
         std::string& bytes = for_rank[static_cast<std::size_t>(parts_.readers_[(first + k++ / threads_) % readers_])];
@@ -197,15 +199,17 @@ class Parts::Reading {
     }
   }
 
-  /// Collective.
+  /// Where rows may come in any order, the first thread inflates the next round while the others parse. Collective.
   void deal_streams() {
     const core::Communicator& comm = parts_.comm();
+    const bool reads_ahead = take_.any_order && !take_.after_round && threads_ > 1;
     next_stream_ = parts_.reader_.value_or(streams_.size());
     std::string sent, received;
-    for (bool more = true; more;) {
-      std::vector<std::size_t> counts(static_cast<std::size_t>(comm.size()));
-      sent.clear();
-      core::agree(comm, [&] { inflate(parts_.reader_.value_or(0), sent, counts); });
+    std::vector<std::size_t> counts(static_cast<std::size_t>(comm.size()));
+    for (bool more = true, is_first = true; more; is_first = false) {
+      core::agree(comm, [&] {
+        if (is_first || !reads_ahead) inflate(parts_.reader_.value_or(0), sent, counts);
+      });
       core::ExchangeCounts exchange;
       exchange.update(comm, counts);
       received.resize(exchange.receive_total + kFieldPadding);
@@ -214,14 +218,18 @@ class Parts::Reading {
       for (Unpacker packed({received.data(), exchange.receive_total}); !packed.empty();)
         blocks.push_back({packed.number(), packed.text()});
       std::ranges::sort(blocks, {}, &LineBlock::place);
-      on_threads([&](int thread, std::size_t) {
-        for (auto i = static_cast<std::size_t>(thread); i < blocks.size(); i += threads_) take_lines(thread, blocks[i]);
-      });
-      if (!end_round()) return;
-      // What lies before a fault is still read, as it may have an earlier one.
       const Place unread = stream_                          ? stream_->place()
                            : next_stream_ < streams_.size() ? place_of(streams_[next_stream_])
                                                             : kNowhere;
+      std::atomic<std::size_t> taken = 0;
+      on_threads([&](int thread, std::size_t reader) {
+        if (reads_ahead && thread == 0) inflate(reader, sent, counts);
+        for (std::size_t i = reads_ahead ? taken++ : static_cast<std::size_t>(thread); i < blocks.size();
+             i = reads_ahead ? taken++ : i + threads_)
+          take_lines(thread, blocks[i]);
+      });
+      if (!end_round()) return;
+      // What lies before a fault is still read, as it may have an earlier one.
       std::array<Place, 2> firsts{unread, first_fault().value_or(Fault{kNowhere, ""}).place};
       core::all_reduce(comm, std::span<Place>(firsts), core::Reduce::min);
       more = firsts[0] < firsts[1];

@@ -65,12 +65,10 @@ constexpr std::chrono::seconds kFinalizeDeadlineAfterFailure{1};
 
 const char* name_of_program = "";
 
-/// Keeps every library that is loaded now, MPI's plug-ins among them, in memory until the process ends. MPI_Finalize of
-/// Open MPI unloads its plug-ins, while a progress thread of its own may still be inside one: on a busy machine the
-/// process then dies of SIGSEGV, after its work is done and with exit code 139.
-void keep_libraries_loaded() {
+std::vector<std::string> libraries_before_mpi; // sorted
+
+std::vector<std::string> loaded_libraries() {
   std::vector<std::string> names;
-  // dlopen() must not be called from within: the list is locked.
   dl_iterate_phdr(
       [](dl_phdr_info* library, std::size_t, void* found) {
         if (library->dlpi_name != nullptr && library->dlpi_name[0] == '/')
@@ -78,7 +76,18 @@ void keep_libraries_loaded() {
         return 0;
       },
       &names);
-  for (const std::string& name : names) (void)dlopen(name.c_str(), RTLD_LAZY | RTLD_NOLOAD | RTLD_NODELETE);
+  std::ranges::sort(names);
+  return names;
+}
+
+/// Keeps the libraries that were loaded since the start of MPI, its plug-ins among them, in memory until the process ends. MPI_Finalize of
+/// Open MPI unloads its plug-ins, while a progress thread of its own may still be inside one: on a busy machine the
+/// process then dies of SIGSEGV, after its work is done and with exit code 139.
+void keep_libraries_loaded() {
+  for (const std::string& name : loaded_libraries()) {
+    if (!std::ranges::binary_search(libraries_before_mpi, name)) // each call takes a search through all names
+      (void)dlopen(name.c_str(), RTLD_LAZY | RTLD_NOLOAD | RTLD_NODELETE);
+  }
 }
 
 /// How one rank left the body, as it travels.
@@ -235,6 +244,7 @@ std::optional<int> start_mpi(const char* program, int* argc, char*** argv, int t
   // Its hierarchical collectives wait in communicators of their own, which a revocation does not reach.
   if (survives_failures()) setenv("OMPI_MCA_coll_han_priority", "-1", 0);
   make_room_for_sockets();
+  libraries_before_mpi = loaded_libraries();
   int provided = MPI_THREAD_SINGLE;
   std::unique_ptr<CallDeadline> start_deadline = deadline_of_start(program);
   std::optional<detail::StartSettings> settings(std::in_place);

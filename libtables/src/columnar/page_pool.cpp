@@ -45,6 +45,7 @@ std::uint8_t* PagePool::take_block(std::size_t bytes) {
   const std::size_t size = with_slack(bytes);
   void* const mapped = mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
   if (mapped == MAP_FAILED) return nullptr;
+  (void)madvise(mapped, bytes / core::kHugePage * core::kHugePage, MADV_HUGEPAGE); // the slack must not take memory
   auto* const block = static_cast<std::uint8_t*>(mapped);
   sizes_[block] = size;
   return block;

@@ -71,6 +71,21 @@ class Parts(TableTest):
         self.refused("wcc --graph 'p/*.tsv'", "no file matches")
         self.refused("wcc --graph p --output p/o.csv", "would become a part of --graph")
 
+    def test_a_long_compressed_file_on_many_threads(self):
+        rows = [f"n{i},n{i * 7 % 300007},{'x' * 100}\n" for i in range(300_000)]
+        self.write("g.csv", "source,target,note\n" + "".join(rows))
+        self.command("degree --graph g.csv --output plain.csv")
+        packed = gzip.compress((self.work / "g.csv").read_bytes(), 1)
+        self.write("g.csv.gz", packed)
+        for ranks, threads in (1, 2), (1, 5), (2, 2):
+            self.command(f"degree --graph g.csv.gz --threads {threads} --output o.csv", ranks=ranks)
+            self.assertEqual((self.work / "o.csv").read_bytes(), (self.work / "plain.csv").read_bytes())
+        self.write("cut.csv.gz", packed[:len(packed) * 3 // 4])
+        self.refused("degree --graph cut.csv.gz --threads 2", "cut.csv.gz")
+        rows[200_000] = rows[280_000] = "alone\n"
+        self.write("bad.csv.gz", gzip.compress(("source,target,note\n" + "".join(rows)).encode(), 1))
+        self.refused("degree --graph bad.csv.gz --threads 3", "bad.csv.gz:200002")
+
     def test_conditions(self):
         self.expect("wcc --graph p --where 'Score >= 0.9 AND day<2'", "a:a b:a c:c d:c", ranks=2)
         self.expect("wcc --graph p --where \"src!='a' and score<1\"", "b:b c:b d:d e:d")
