@@ -65,9 +65,12 @@ double measure_links(const core::Communicator& comm, const Hosts& hosts) {
                            [&] { core::detail::exchange_directly(comm, sent.data(), 1, counts, received.data()); });
 }
 
-/// Whether the messages of a dense superstep take long enough to be sent in two stages.
+/// Whether the messages of a dense superstep take long enough to be sent in two stages. These hide half of the work on the
+/// arcs, but have to list the position of each message.
 bool overlap_pays(const DistributedGraph& graph, const Network& network) {
   constexpr double kLeastSeconds = 500e-6, kMessageBytes = 8;
+  constexpr std::uint64_t kLeastArcsOfAMessage = 4;
+  if (graph.arc_count < kLeastArcsOfAMessage * network.shape.values) return false;
   if (graph.cut.any()) return false; // hubs have most mirrors and compute last; their pieces travel meanwhile
   if (!network.shape.neighbours || network.shape.neighbours->most > core::detail::kMostDirectPeers) return false;
   const double bytes = static_cast<double>(network.shape.values) / graph.comm->size() * kMessageBytes;
