@@ -16,6 +16,7 @@ from scaling.jobs import BIN, REPOSITORY
 REGISTRY = {
     "whole-jobs": ("whole_jobs.studies", "exported tables to result tables, against DuckDB with SciPy and against GraphX"),
     "peers": ("peers.shared_memory", "nine kernels on your graphs, against GAP, NetworKit and SciPy"),
+    "algorithms": ("peers.every_algorithm", "every algorithm by command and from Python, against NetworKit and igraph"),
     "own-programs": ("own_programs", "users' programs for shortest paths, against the built-in kernel"),
     "python-programs": ("python_programs", "users' programs in Python, against the built-in algorithms and SciPy"),
     "joins": ("joins", "joins and totals of results, against DuckDB"),
@@ -29,6 +30,7 @@ REGISTRY = {
     "platforms": ("scaling.platforms", "scaling of PageRank, BFS and the ring on real ranks, virtual and simulated hosts"),
     "simulated": ("scaling.simulated", "studies on simulated clusters"),
     "graph-hosts": ("scaling.graph_hosts", "speed-up of five graph kernels on simulated hosts"),
+    "job-hosts": ("whole_jobs.hosts", "each phase of whole jobs on simulated hosts, against the limits of links and cores"),
     "ring": ("ring", "the default all-reduce and the chunked ring against MPI's, on one node and on virtual hosts"),
     "drop-in": ("drop_in_table", "MPI's collectives with and without the drop-in"),
     "training-hosts": ("training_hosts", "speed-up and quality of training on more hosts"),

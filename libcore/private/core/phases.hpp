@@ -45,6 +45,7 @@ void sample_memory() noexcept;
 struct PhaseCost {
   double seconds = 0;
   std::uint64_t peak_bytes = 0; ///< resident; 0 for a phase that has not occurred
+  std::uint64_t bytes_sent = 0; ///< to other ranks
 };
 /// By phase, since the last call.
 [[nodiscard]] std::array<PhaseCost, kPhaseNames.size()> take_phase_costs();

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "core/detail/clock.hpp"
+#include "core/mpi/traffic.hpp"
 #include "core/run/runtime.hpp"
 
 namespace core::detail {
@@ -46,6 +47,18 @@ PhaseLog& phase_log() {
   return *log;
 }
 
+/// Lives as long as the outermost phase, on its thread.
+struct SentBytes final : TrafficObserver {
+  void call_begins(std::uint64_t bytes) noexcept override {
+    if (bytes == 0) return;
+    PhaseLog& log = phase_log();
+    const std::scoped_lock lock(log.mutex);
+    if (log.current) log.costs[static_cast<std::size_t>(*log.current)].bytes_sent += bytes;
+  }
+  void call_ends() noexcept override {}
+};
+thread_local std::optional<SentBytes> sent_bytes;
+
 } // namespace
 
 InPhase::InPhase(Phase phase) {
@@ -55,10 +68,12 @@ InPhase::InPhase(Phase phase) {
   before_ = log.current;
   has_begun_ = true;
   log.switch_to(phase);
+  if (!before_) sent_bytes.emplace();
 }
 
 InPhase::~InPhase() {
   if (!has_begun_) return;
+  if (!before_) sent_bytes.reset();
   PhaseLog& log = phase_log();
   const std::scoped_lock lock(log.mutex);
   try {

@@ -225,17 +225,21 @@ void JoinedResults::add(std::string_view algorithm, const pregel::ResultTable& r
   }
 }
 
-/// The time of the slowest rank and the peak of the largest, for each phase that has occurred. Collective.
+/// The largest costs of any rank, for each phase that has occurred. Collective.
 static nlohmann::json phases_of(const core::Communicator& comm) {
   std::vector<double> costs;
   for (const core::detail::PhaseCost& cost : core::detail::take_phase_costs())
-    costs.insert(costs.end(), {cost.seconds, static_cast<double>(cost.peak_bytes)});
+    costs.insert(costs.end(),
+                 {cost.seconds, static_cast<double>(cost.peak_bytes), static_cast<double>(cost.bytes_sent)});
   core::all_reduce(comm, std::span(costs), core::Reduce::max);
   nlohmann::json phases = nlohmann::json::array();
   for (std::size_t p = 0; p < core::detail::kPhaseNames.size(); ++p) {
-    const auto peak = static_cast<std::uint64_t>(costs[2 * p + 1]);
-    if (peak != 0)
-      phases.push_back({{"name", core::detail::kPhaseNames[p]}, {"seconds", costs[2 * p]}, {"peak_rss_bytes", peak}});
+    const auto peak = static_cast<std::uint64_t>(costs[3 * p + 1]);
+    if (peak == 0) continue;
+    phases.push_back({{"name", core::detail::kPhaseNames[p]},
+                      {"seconds", costs[3 * p]},
+                      {"peak_rss_bytes", peak},
+                      {"bytes_sent", static_cast<std::uint64_t>(costs[3 * p + 2])}});
   }
   return phases;
 }

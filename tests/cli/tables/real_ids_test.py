@@ -182,6 +182,9 @@ class Text(RealIds):
         for phase in metrics["phases"]:
             self.assertGreater(phase["seconds"], 0)
             self.assertTrue(10**6 < phase["peak_rss_bytes"] <= 1.05 * metrics["peak_rss_bytes"], phase)
+        sent = {phase["name"]: phase["bytes_sent"] for phase in metrics["phases"]}
+        self.assertGreater(sent["numbering"], sent["routing"])  # URLs are longer than numbers
+        self.assertGreater(sent["routing"], 0)
 
     def test_the_progress_names_the_phase(self):
         self.write("g.csv", "source,target\n" + "".join(f"n{i},n{i * 7 % 1000003}\n" for i in range(1_000_000)))
