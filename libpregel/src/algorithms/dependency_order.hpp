@@ -28,13 +28,6 @@ class InDependencyOrder : public PartProgram {
  public:
   static constexpr Value kUnknown = std::numeric_limits<Value>::max();
 
-  InDependencyOrder(const DistributedGraph& graph, core::ThreadTeam& team)
-      : graph_(graph),
-        values_(array_on_threads(team, graph.slot_count(), [](std::size_t) { return kUnknown; })),
-        first_waiting_(array_on_threads(team, graph.slot_count(), [](std::size_t) { return kEnd; })),
-        waiting_(graph.local_count),
-        workers_(team.size()) {}
-
   /// By slot.
   [[nodiscard]] std::span<const Value> values() const noexcept { return values_; }
 
@@ -75,6 +68,14 @@ class InDependencyOrder : public PartProgram {
   const DistributedGraph& graph_;
 
  private:
+  friend Rule;
+  InDependencyOrder(const DistributedGraph& graph, core::ThreadTeam& team)
+      : graph_(graph),
+        values_(array_on_threads(team, graph.slot_count(), [](std::size_t) { return kUnknown; })),
+        first_waiting_(array_on_threads(team, graph.slot_count(), [](std::size_t) { return kEnd; })),
+        waiting_(graph.local_count),
+        workers_(team.size()) {}
+
   static constexpr std::uint32_t kEnd = ~std::uint32_t{0}; // of a list
   static constexpr std::uint32_t kClosed = kEnd - 1;       // the list of a slot that has its value
   static constexpr std::size_t kBlock = 4096;

@@ -38,6 +38,8 @@ struct HitsSchedule {
     combine    ///< the basis once more, into the hubs
   };
 
+  static constexpr std::uint64_t kPeriod = 16; ///< supersteps after which updates give way to Lanczos' method
+
   double length = 1; ///< of the last superstep's sums
   Step step = Step::update;
   std::uint64_t position = 0;  ///< in the basis; among updates, the supersteps before the method may begin again
@@ -46,7 +48,7 @@ struct HitsSchedule {
 
   /// After a superstep that was not the last. `tolerance` is that of the relative residual.
   void advance(std::uint64_t superstep, double tolerance) {
-    constexpr std::uint64_t kPeriod = 16, kTwoUpdates = 4;
+    constexpr std::uint64_t kTwoUpdates = 4;
     switch (step) {
       case Step::update:
         if (position == 0 && superstep % kPeriod == kPeriod - 1) step = Step::send_hubs;
@@ -191,9 +193,11 @@ struct Hits {
     constexpr double kRounding = std::same_as<Real, float> ? 1e-7 : 1e-14;
     schedule.length = std::sqrt(context.aggregated(squares).value_or(1.0));
     has_updated = schedule.step == Step::update;
-    const bool whole_update = has_updated && !makes_authorities(context.superstep()) && context.superstep() > 0;
+    // In a long vector all changes may be small far from the limit. Only Lanczos' method measures the whole residual.
+    const bool may_end = has_updated && !makes_authorities(context.superstep()) &&
+                         (context.superstep() >= HitsSchedule::kPeriod || schedule.length == 0);
     if (iterations ? context.superstep() >= 2 * *iterations
-                   : whole_update && context.aggregated(max_delta).value_or(0) < tolerance)
+                   : may_end && context.aggregated(max_delta).value_or(0) < tolerance)
       return context.halt();
     if (!iterations) schedule.advance(context.superstep(), std::max(tolerance / 2, kRounding));
   }

@@ -57,6 +57,19 @@ TEST_P(FewPasses, HitsHasTheLimitOfUpdates) {
   }
 }
 
+/// An update changes each authority by 2.5e-7.
+TEST(Hits, SeparatesStarsOfNearlyEqualSize) {
+  constexpr oracle::Id kLeaves = 12'500;
+  oracle::Graph graph;
+  for (oracle::Id leaf = 2; leaf <= 2 * kLeaves; ++leaf) graph.edges.push_back({leaf % 2, leaf});
+  oracle::normalise(graph);
+  AlgorithmOptions options;
+  options.set(option::kTolerance, 1e-6);
+  const auto hubs = column_of<double>(run_algorithm("hits", graph, {}, options), 1);
+  EXPECT_NEAR(hubs.at(0), 1, 1e-6);
+  EXPECT_NEAR(hubs.at(1), 0, 1e-6);
+}
+
 TEST_P(FewPasses, RanksOfAnUndirectedGraphAreExtrapolated) {
   const oracle::Graph undirected = path(300, false);
   oracle::Graph both_ways = oracle::with_direction(undirected, true);

@@ -138,7 +138,7 @@ TEST_P(ResumedAlgorithms, FromEverySuperstep) {
   EXPECT_GE(longest, by_part && world().size() == 1 ? 1U : 2U); // one rank has all of the graph
 }
 
-/// The cases above end before Lanczos' method of HITS begins.
+/// With the tolerance of the cases above, that method ends at once.
 TEST(ResumedHits, FromEverySuperstepOfLanczosMethod) {
   const Job job = job_of({"hits", &find_algorithm("hits"), {}}, oracle::random_graph(40, 50, true, 1));
   EXPECT_GT(expect_resumable(job.run, job.graph, {.needs = job.needs}), 30U);
