@@ -199,7 +199,8 @@ struct Hits {
     if (iterations ? context.superstep() >= 2 * *iterations
                    : may_end && context.aggregated(max_delta).value_or(0) < tolerance)
       return context.halt();
-    if (!iterations) schedule.advance(context.superstep(), std::max(tolerance / 2, kRounding));
+    if (!iterations)
+      schedule.advance(context.superstep(), residual_for(tolerance / 2, context.vertex_count(), kRounding));
   }
   template <class Archive>
   void serialize(Archive& archive, unsigned version) {

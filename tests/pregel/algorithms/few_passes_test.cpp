@@ -70,6 +70,24 @@ TEST(Hits, SeparatesStarsOfNearlyEqualSize) {
   EXPECT_NEAR(hubs.at(1), 0, 1e-6);
 }
 
+/// Cliques of seven with a tail. One tail is longer, which raises the eigenvalue by 2.9e-9 of itself.
+TEST(Lanczos, FindsOneLeadingComponentAmongManyCloseOnes) {
+  constexpr oracle::Id kStride = 12;
+  oracle::Graph graph;
+  graph.directed = false;
+  for (oracle::Id first = 0; first <= 100 * kStride; first += kStride) {
+    for (oracle::Id v = 1; v < (first == 0 ? kStride : kStride - 1); ++v)
+      for (oracle::Id u = v < 7 ? 0 : v - 1; u < v; ++u) graph.edges.push_back({first + u, first + v});
+  }
+  oracle::normalise(graph);
+  for (const char* name : {"hits", "eigenvector"}) {
+    double squares = 0;
+    for (const auto& [v, score] : column_of<double>(run_algorithm(name, graph, {}, {})))
+      squares += v < kStride ? score * score : 0;
+    EXPECT_NEAR(squares, 1, 1e-4) << name;
+  }
+}
+
 TEST_P(FewPasses, RanksOfAnUndirectedGraphAreExtrapolated) {
   const oracle::Graph undirected = path(300, false);
   oracle::Graph both_ways = oracle::with_direction(undirected, true);

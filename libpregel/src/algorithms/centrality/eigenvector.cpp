@@ -101,7 +101,7 @@ class Eigenvector final : public PartProgram {
     const std::uint64_t size = part.superstep();
     if (size % std::bit_ceil(size / 32 + 1) == 0 || beta <= 1e-6 * kept_at(0)) { // a check costs `size` steps
       Eigenpair pair = largest_eigenpair(numbers_);
-      if (beta * std::abs(pair.vector.back()) <= std::max(tolerance_, 1e-14) * pair.value) {
+      if (beta * std::abs(pair.vector.back()) <= residual_for(tolerance_, graph_.vertex_count) * pair.value) {
         part.report("eigenvalue", pair.value / scale_);
         basis_size_ = size;
         factors_ = std::move(pair.vector);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstdint>
 #include <span>
 #include <vector>
 
@@ -15,6 +16,12 @@ struct Eigenpair {
   double value;
   std::vector<double> vector; ///< of length 1
 };
+
+/// The relative residual at which Lanczos' method has told apart eigenvalues that differ by `tolerance`. A uniform start may
+/// hold as little as 1/sqrt(n) of the leading vector, and a neighbouring eigenvalue shows in the residual with that factor.
+[[nodiscard]] inline double residual_for(double tolerance, std::uint64_t vertices, double rounding = 1e-14) {
+  return std::max(tolerance / std::sqrt(static_cast<double>(vertices)), rounding);
+}
 
 /// `entries` has for each row the entry on the diagonal and the one to its right, which is positive. Local.
 [[nodiscard]] inline Eigenpair largest_eigenpair(std::span<const double> entries) {
