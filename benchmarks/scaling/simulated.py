@@ -127,18 +127,27 @@ def graphs(options):
 
 
 def training(options):
-    job = ["logistic", "--data", "synthetic:logistic,rows=16384,features=32", "--batch", 8, "--gradients", 10, "--loss-sample", 0]
-    print_head("workers", "strategy", "slowest worker / median", "gradients a second", "test loss")
+    """The time to a target loss, because a run of a fixed length waits for its slowest worker under every strategy.
+
+    The learning rates are matched: async and ssp apply each gradient in full, where the others apply the mean of a round.
+    """
+    rate_of_mean = 0.5
+    job = ["logistic", "--data", "synthetic:logistic,rows=16384,features=32", "--batch", 8, "--gradients", 100,
+           "--target-loss", 0.48, "--loss-every", 1]
+    print_head("workers", "strategy", "learning rate", "slowest worker / median", "gradients to the target", "time (ms)", "test loss")
     for workers in options.hosts or (64, 128, 256, 512):
         draw = random.Random(1)
         factors = [draw.paretovariate(2) for _ in range(workers)]
         slow = [word for worker, factor in enumerate(factors) for word in ("--straggler", f"{worker}:{factor:.3f}")]
-        for strategy in ("sync", "ssp --staleness 3", f"sync --backup {workers // 16}", "gossip"):
+        for strategy in ("sync", f"sync --backup {workers // 16}", "ssp --staleness 3", "async", "gossip"):
             hosts = workers + (strategy != "gossip")  # a server
+            rate = rate_of_mean / workers if strategy.startswith(("ssp", "async")) else rate_of_mean
             found = job_after(options, simulated(hosts, "--free-computing"), "pstrain", *job, "--strategy", *strategy.split(),
-                              "--gradient-seconds", 0.001, *slow)
-            print_row(workers, f"`{strategy}`", f"{max(factors) / statistics.median(factors):.1f}",
-                      f"{found['gradients'] / found['train_seconds']:.0f}", f"{found['test_loss']:.3f}")
+                              "--learning-rate", rate, "--gradient-seconds", 0.001, *slow)
+            reached = found["target_reached"]
+            print_row(workers, f"`{strategy}`", f"{rate:.2g}", f"{max(factors) / statistics.median(factors):.1f}",
+                      *((reached["gradients"], milliseconds(reached["seconds"])) if reached else ("not reached", "-")),
+                      f"{found['test_loss']:.3f}")
 
 
 def bits_of_training(options):
@@ -216,7 +225,7 @@ def build(options):
 BENCHMARK = Benchmark(__doc__, {
     allreduce: "every algorithm on many hosts and sizes; --ranks-per-host 4 for the node-aware one",
     graphs: "PageRank, BFS and components: strong and weak scaling, compared bit by bit with one real rank",
-    training: "strategies with workers whose speeds have a long tail",
+    training: "strategies with workers whose speeds have a long tail, at matched learning rates",
     bits_of_training: "64 simulated workers against the same on 2 real ranks",
     validation: "simulated against virtual hosts; needs root",
 }, "", [
