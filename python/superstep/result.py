@@ -216,7 +216,7 @@ class Result:
     def _in_memory(self) -> MemorySource:
         table = {name: without_marks_of_vertices(column) if name in self._of_vertices and self._is_missing(name).any() else column
                  for name, column in self.columns.items()}
-        return MemorySource(self.vertices, {**table, **self._carried(table)}, {name: self._meaning(name) for name in table}, self._of_vertices)
+        return MemorySource(self.vertices, {**table, **self._carried(table)}, {name: self._meaning(name) for name in table})
 
     def _require_vertices(self) -> None:
         if self._of_edges or not self._id_name:

@@ -170,12 +170,23 @@ def test_a_category_is_no_vertex():
             vertex.send(min(vertex.component, 1), 1)
         vertex.vote_to_halt()
 
-    graph, decorate = people(), vertex_program(value=int, vertex_columns={"component": Category}, compiled=False)
-    for function in (direct, by_variable):
-        with pytest.raises(InputError, match="VertexId"):
-            decorate(function)(graph, values=graph.wcc())
-    with pytest.warns(UserWarning, match="holds vertices"):
-        decorate(hidden)(graph, values=graph.wcc())
+    def compared(vertex, messages, context):
+        vertex.value = vertex.component == vertex.id
+        vertex.vote_to_halt()
+
+    def counts_its_like(vertex, messages, context):
+        if context.superstep == 0:
+            for edge in vertex.edges:
+                vertex.send(edge.target, vertex.component)
+        vertex.value = sum(message == vertex.component for message in messages)
+        vertex.vote_to_halt()
+
+    decorate = vertex_program(value=int, vertex_columns={"component": Category}, compiled=False)
+    for graph in people(), Graph.from_arrays([5, 7], [6, 8]):
+        for function in (direct, by_variable, hidden, compared):
+            with pytest.raises(InputError, match="a Category is no vertex"):
+                decorate(function)(graph, values=graph.wcc())
+    assert decorate(counts_its_like)(graph, values=graph.wcc()).to_dict() == {5: 0, 6: 1, 7: 0, 8: 1}
 
 
 def test_refusals():

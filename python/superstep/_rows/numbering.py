@@ -58,10 +58,6 @@ class Numbering:
     native: Any  # see native/numbering.hpp
     labels: np.ndarray | None = None  # by id, and then None, for vertices that are neither numbers nor strings
 
-    def is_renumbered(self) -> bool:
-        """Whether ids differ from the vertices. Local."""
-        return bool(self.native.has_names) or self.labels is not None
-
     def has_lost_ranks(self) -> bool:
         """Local."""
         return bool(self.native.has_lost_ranks(started_runtime()))

@@ -92,7 +92,6 @@ class MemorySource:
     vertices: Any
     table: Mapping[Any, Any]
     meanings: Mapping[str, Meaning] = dataclasses.field(default_factory=dict)  # of the columns of a result
-    of_vertices: tuple[str, ...] = ()  # likewise: those that hold vertices
     has_column_of_ids: bool = False
     unconfirmed_column: str = ""  # see Listed.column
 

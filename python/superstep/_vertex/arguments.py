@@ -16,7 +16,7 @@ from .._edges import encoded
 from .._runtime import InputError
 from .cells import microseconds
 from .definition import Definition
-from .ids import RENUMBERED, check_vertex_program
+from .ids import RENUMBERED, check_categories, check_vertex_program
 from .kinds import (
     ANYTHING,
     CATEGORY,
@@ -147,6 +147,7 @@ class Arguments:
         has_numbers = self._graph._native.has_signed_ids() or any(isinstance(label, int) for label in labels)
         if has_numbers and self._undeclared_integers:
             raise InputError(f"{self._undeclared_integers[0]}: {RENUMBERED}, so annotate the parameter with superstep.VertexId or with int")
+        check_categories(self._definition, self.kinds, self.given)
         if has_names or labels:
             check_vertex_program(self._definition, self.kinds, self.given, has_numbers)
 

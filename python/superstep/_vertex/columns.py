@@ -15,11 +15,11 @@ from .._digests import hash_rows
 from .._edges import encoded, local_edges
 from .._rows.numbering import is_vertex, name_of
 from .._rows.sources import FileSource, MemorySource, RowsSource, Source, sources_of
-from .._runtime import InputError, agree, gather_for, rank, size, warn
+from .._runtime import InputError, agree, gather_for, rank, size
 from .._subgraphs import only_source, own_source, sources_by_title
 from .cells import FIELD_KINDS, MISSING_CELL, cells_of, missing_in
 from .definition import Column
-from .kinds import CATEGORY, INTEGER, MISSING, REAL, TEXT, TIME, VERTEX, Array
+from .kinds import CATEGORY, MISSING, REAL, TEXT, TIME, VERTEX, Array
 
 if TYPE_CHECKING:
     from ..graph import Graph
@@ -205,13 +205,6 @@ def _rows_of_result(graph: Graph, source: RowsSource, columns: Sequence[Column],
     return agree(CALL, lambda: Rows(own.ids, names, given, has_graph_ids=True))
 
 
-def _holds_vertices(source: Source, title: str) -> bool:
-    """Local."""
-    if isinstance(source, RowsSource):
-        return title in source.rows.columns and source.rows.columns[title].kind == "vertex"
-    return isinstance(source, MemorySource) and title in source.of_vertices
-
-
 def _sources_of_columns(graph: Graph, columns: Sequence[Column], given: list[Source]) -> list[list[tuple[Column, Source]]]:
     """For each column, itself or its cells, each with its source."""
     own = own_source(graph)
@@ -236,8 +229,8 @@ def _sources_of_columns(graph: Graph, columns: Sequence[Column], given: list[Sou
     return chosen
 
 
-def vertex_tables(graph: Graph, columns: Sequence[Column], values: Any, sends: bool, hashes_names: bool) -> list[Table]:
-    """`sends`: the program calls send(). `hashes_names`: fingerprints are those that release 0.5.0 has put into checkpoints."""
+def vertex_tables(graph: Graph, columns: Sequence[Column], values: Any, hashes_names: bool) -> list[Table]:
+    """`hashes_names`: fingerprints are those that release 0.5.0 has put into checkpoints."""
     if values is not None and not columns:
         raise InputError("values= has the columns that a program declares in vertex_columns=, and this one declares none")
     if not columns:
@@ -250,9 +243,6 @@ def vertex_tables(graph: Graph, columns: Sequence[Column], values: Any, sends: b
         own.append(column)
         cells.update(enumerate(column.cells, place))
         place += len(column.cells)
-        is_renumbered = column.kind is CATEGORY or (column.kind in (INTEGER, REAL) and graph._own_rows().numbering.is_renumbered())
-        if sends and is_renumbered and _holds_vertices(source, column.title):
-            warn(f"the column {column.title!r} holds vertices; declare it as superstep.VertexId to send to them or to compare them with ids")
     tables = []
     for source, own, cells in by_source.values():
         is_given = any(source is each for each in given)

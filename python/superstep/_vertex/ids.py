@@ -1,5 +1,6 @@
 """In a graph with names or negative ids, a program sees the vertices numbered from 0. These checks refuse a program whose
-answer would show these numbers, or depend on taking them for the user's. Functions are local."""
+answer would show these numbers, or depend on taking them for the user's. In any graph, they refuse one that takes the
+number of a category for a vertex. Functions are local."""
 
 from __future__ import annotations
 
@@ -12,6 +13,7 @@ from .definition import Definition, items_of_value
 from .flow import Flow, Method, Site
 from .kinds import (
     ANYTHING,
+    CATEGORY,
     INTEGER,
     REAL,
     UNSIGNED,
@@ -102,6 +104,8 @@ class _ProgramFlow(_IdFlow):
     """A message has what was sent, whatever its declared type. Supersteps and the places that send are followed one by one, so
     that one type may carry an id there and a count back."""
 
+    _given_kinds: tuple[Kind, ...] = (INTEGER, UNSIGNED, REAL)
+
     def __init__(self, definition: Definition, has_numbers: bool) -> None:
         super().__init__(has_numbers, "declare a column or a parameter that holds vertices as superstep.VertexId, and pass a fixed "
                                       "vertex as such a parameter")
@@ -120,7 +124,7 @@ class _ProgramFlow(_IdFlow):
 
     def _declared(self, kind: Kind, number: Value) -> Value:
         if isinstance(kind, Number):
-            return ID if kind is VERTEX else number if kind in (INTEGER, UNSIGNED, REAL) else OTHER
+            return ID if kind is VERTEX else number if kind in self._given_kinds else OTHER
         parts = [self._declared(each, number) for each in parts_of(kind)]
         if isinstance(kind, Record):
             return self.heap.record(object(), parts, kind.names)
@@ -184,15 +188,19 @@ class _ProgramFlow(_IdFlow):
         for name, kind, cell in zip(row.names, row.fields, cells):
             yield from _numbers_in(kind, cell, f"the result's column {name!r}")
 
+    def _stored(self) -> list[tuple[str, Kind, Value]]:
+        definition = self._definition
+        return [*_numbers_in(definition.value, self._vertex.parts["value"], "vertex.value"),
+                *_numbers_in(definition.state, self._context.parts["state"], "context.state"),
+                *(self._cells_of_rows() if definition.result else ())]
+
     def require_right_ids(self) -> None:
-        definition, function = self._definition, self._definition.compute.__name__
+        function = self._definition.compute.__name__
         self.require_no_literal_ids()
         for site, target in self._targets.items():
             if target & GIVEN or (self._has_numbers and is_written(target)):
                 self.refuse(site, "sends to a number that is not declared as a vertex")
-        for name, kind, value in [*_numbers_in(definition.value, self._vertex.parts["value"], "vertex.value"),
-                                  *_numbers_in(definition.state, self._context.parts["state"], "context.state"),
-                                  *(self._cells_of_rows() if definition.result else ())]:
+        for name, kind, value in self._stored():
             if kind is not VERTEX and holds_id(value):
                 example = "" if isinstance(kind, Number) else ", as in list[VertexId]"
                 raise InputError(f"{function}() stores an id, or what it computes from one, in {name}, but {RENUMBERED}; declare it "
@@ -203,6 +211,36 @@ class _ProgramFlow(_IdFlow):
             if kind is VERTEX and any(is_written(one(each), int) and each.value >= 0 for each in value - ABSENT):
                 raise InputError(f"{function}() stores a fixed number in {name}, but {RENUMBERED}; store superstep.MISSING for no "
                                  "vertex, or pass the vertex as a parameter that is declared as superstep.VertexId")
+
+
+class _CategoryFlow(_ProgramFlow):
+    """Follows categories in place of the user's numbers."""
+
+    _given_kinds = (CATEGORY,)
+    _REMEDY = "declare a column or a parameter as superstep.VertexId if it holds vertices, and as superstep.Category if it holds other texts"
+
+    def __init__(self, definition: Definition) -> None:
+        super().__init__(definition, has_numbers=False)
+        self.heap.given = OTHER
+
+    def refuse(self, site: Site, mistake: str) -> NoReturn:
+        raise InputError(f"{site.function}(), line {site.line}, {mistake}, but a Category is no vertex; {self._REMEDY}")
+
+    def require_right_ids(self) -> None:
+        for site, target in self._targets.items():
+            if target & GIVEN:
+                self.refuse(site, "sends to a column or a parameter")
+        for name, kind, value in self._stored():
+            if kind is VERTEX and value & GIVEN:
+                raise InputError(f"{self._definition.compute.__name__}() stores a Category in {name}, which is a vertex; {self._REMEDY}")
+
+
+def check_categories(definition: Definition, kinds: Mapping[str, Kind], given: Mapping[str, Any]) -> None:
+    """`kinds` and `given` are of its arguments."""
+    if any(cell.kind is CATEGORY for column in (*definition.vertex_columns, *definition.edge_columns) for cell in column.cells):
+        flow = _CategoryFlow(definition)
+        flow.follow(kinds, given)
+        flow.require_right_ids()
 
 
 def check_vertex_program(definition: Definition, kinds: Mapping[str, Kind], given: Mapping[str, Any], has_numbers: bool) -> None:

@@ -5,8 +5,6 @@ from __future__ import annotations
 import dis
 import inspect
 import random
-import re
-import types
 from typing import Any
 
 import numpy as np
@@ -15,7 +13,7 @@ from .._references import instructions_of
 from .._runtime import InputError, warn
 from .definition import Definition
 from .functions import attributes_in, globals_of, with_helpers
-from .kinds import CATEGORY, TEXT, Record
+from .kinds import TEXT, Record
 
 
 def _holds_text(constant: Any) -> bool:
@@ -37,31 +35,6 @@ def _never_none(definition: Definition) -> set[str]:
     return {name for name, _ in fields} - {name for name, kind in fields if not kind.is_fixed} - others
 
 
-def _steps_of(function: types.FunctionType) -> list[tuple[str, Any]]:
-    """Operations and their arguments. Python 3.13 joins two on local variables into one."""
-    steps: list[tuple[str, Any]] = []
-    for each in instructions_of(function):
-        is_joined = "_FAST" in each.opname and isinstance(each.argval, tuple)
-        operations = re.findall(r"(?:LOAD|STORE)_FAST", each.opname) or [each.opname]
-        steps += zip(operations, each.argval if is_joined else [each.argval])
-    return steps
-
-
-def _category_sent_to(function: types.FunctionType, categories: set[str]) -> str | None:
-    """An attribute that is the first argument of send(), itself or by way of a variable that has no other value."""
-    steps = [*_steps_of(function), *[("", None)] * 3]
-    assigned: dict[str, set[Any]] = {}
-    for (before, attribute), (operation, variable) in zip(steps, steps[1:]):
-        if operation == "STORE_FAST":
-            assigned.setdefault(variable, set()).add(attribute if before == "LOAD_ATTR" else None)
-    for call, first, second in zip(steps, steps[1:], steps[2:]):
-        if call in (("LOAD_ATTR", "send"), ("LOAD_METHOD", "send")) and first[0] == "LOAD_FAST":
-            attributes = {second[1]} if second[0] == "LOAD_ATTR" else assigned.get(first[1], {None})
-            if attributes <= categories:
-                return str(min(attributes))
-    return None
-
-
 def _draws_without_seed(steps: list[dis.Instruction], outside: dict[str, Any]) -> bool:
     steps = [each for each in steps if each.opname not in ("PUSH_NULL", "PRECALL")]
     drawn: list[tuple[str, bool]] = []  # each function of a module of random numbers, and whether it gets arguments
@@ -76,12 +49,9 @@ def _draws_without_seed(steps: list[dis.Instruction], outside: dict[str, Any]) -
 def check_for_mistakes(definition: Definition, is_limited: bool) -> None:
     columns = (*definition.vertex_columns, *definition.edge_columns)
     numbers = {"id", "target", "source", *(each.attribute for each in columns)} - {each.attribute for each in columns if each.kind == TEXT}
-    categories = {each.attribute for each in columns if each.kind is CATEGORY} - {"id", "source", "target", *_never_none(definition)}
     never_none, functions = _never_none(definition), with_helpers([definition.compute])
     for function in functions:
         name, steps = function.__name__, instructions_of(function)
-        if attribute := _category_sent_to(function, categories):
-            raise InputError(f"{name}() sends to .{attribute}, which is a Category; declare a column of vertices as superstep.VertexId")
         outside = {**globals_of(function), **inspect.getclosurevars(function).nonlocals}
         for first, second, third in zip(steps, steps[1:], steps[2:]):
             attribute = first.argval if first.opname == "LOAD_ATTR" else None

@@ -170,6 +170,7 @@ class Heap:
 
     def __init__(self) -> None:
         self.changes = 0
+        self.given = GIVEN  # the origin of the numbers in arguments and tables
         self.last_phase = 0  # the largest number that a superstep has met
         self._made: dict[Hashable, Any] = {}
 
@@ -216,9 +217,9 @@ class Heap:
         if thing is None or (isinstance(thing, (int, float)) and thing in (2**63 - 1, np.inf, -np.inf)):
             return ABSENT
         if isinstance(thing, (int, float, str)):
-            return (OTHER if isinstance(thing, (bool, str)) else GIVEN) if is_given else one(Literal(thing))
+            return (OTHER if isinstance(thing, (bool, str)) else self.given) if is_given else one(Literal(thing))
         if type(thing).__module__.startswith("pandas"):
-            return GIVEN  # a table, a column or an index
+            return self.given  # a table, a column or an index
         place = id(thing), is_given
         if place not in self._made:
             self._made[place] = one(Thing(thing))  # which keeps the address in use

@@ -67,7 +67,7 @@ class Run:
         """`has_own_checkpoints`: the call names their directory, so they may be those of release 0.5.0."""
         self.definition, self.arguments, self.code, self.has_own_checkpoints = definition, arguments, code, has_own_checkpoints
         read = {name for function in with_helpers([definition.compute, definition.result]) for name in attributes_in(function)}
-        self.vertex_tables = vertex_tables(graph, definition.vertex_columns, values, "send" in read, has_own_checkpoints)
+        self.vertex_tables = vertex_tables(graph, definition.vertex_columns, values, has_own_checkpoints)
         self.edge_table = edge_table(graph, definition.edge_columns, has_own_checkpoints or has_checkpoints({}))
         self.digest: str | None = None  # stands for the functions and arguments in the key of a stored result
         self.first_value = definition.value.pack(definition.value.initial())
