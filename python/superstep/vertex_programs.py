@@ -90,7 +90,7 @@ class VertexProgram:
         try:
             result = self._run(graph, run, dict(keywords))
         except Error:
-            if compiled or not (code.compute and definition.has_collections and (overflow := max(gather_for(name, run.overflow)))):
+            if compiled or not (code.compute and (overflow := max(gather_for(name, run.overflow)))):
                 raise
             self._say_it_is_slow(overflow)
             run = Run(definition, graph, given, Code(), values, run.has_own_checkpoints)

@@ -283,6 +283,22 @@ def test_what_does_not_compile_or_overflows_is_interpreted():
         assert powers(towns()).values.tolist() == [[6], [4], [2], [4]]
 
 
+def test_integers_do_not_wrap_in_a_program_without_collections():
+    @vertex_program(value=int)
+    def product(vertex, messages, context):
+        vertex.value = (vertex.degree + 1) * 2**62 * 4 // 2**60
+        vertex.vote_to_halt()
+
+    @vertex_program(value=int)
+    def hashed(vertex, messages, context):
+        vertex.value = int(np.uint64(vertex.degree) * np.uint64(0x9E3779B97F4A7C15) >> np.uint64(60))
+        vertex.vote_to_halt()
+
+    with pytest.warns(UserWarning, match="does not fit 64 bits"):
+        assert product(towns()).values.tolist() == [48, 32, 16, 32]
+    assert hashed(towns(), compiled=True).values.tolist() == [degree * 0x9E3779B97F4A7C15 % 2**64 >> 60 for degree in (2, 1, 0, 1)]
+
+
 def test_numbers_are_not_rounded_to_fit():
     @vertex_program(value=list[int])
     def latest(vertex, messages, context):

@@ -200,7 +200,7 @@ def _checked_operation(state: Any, scope: Any, statement: Any) -> list[Any]:
         return _typed_call(state, scope, is_among, operands, statement)
     form = getattr(statement.value, "op", None) if isinstance(statement, ir.Assign) else None
     arithmetic = statement.value.immutable_fn if form == "inplace_binop" else operation if form == "binop" else None
-    if state.definition.has_collections and arithmetic in list(CHECKED) and state.typemap[statement.target.name] == types.int64:
+    if arithmetic in list(CHECKED) and state.typemap[statement.target.name] == types.int64:
         return _typed_call(state, scope, CHECKED[arithmetic], operands, statement)
     if operation not in list(WITH_NONE) or types.none in given or not any(isinstance(each, types.Optional) for each in given):
         return [statement]
@@ -241,7 +241,6 @@ class AfterTyping(compiler_machinery.FunctionPass):
         super().__init__()
 
     def run_pass(self, state: Any) -> bool:
-        if state.definition.has_collections:
-            rewrite(state.func_ir, functools.partial(_checked_for_floats, state, _integers_among_floats(state)))
+        rewrite(state.func_ir, functools.partial(_checked_for_floats, state, _integers_among_floats(state)))
         rewrite(state.func_ir, functools.partial(_checked_operation, state))
         return True
