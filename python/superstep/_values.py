@@ -68,6 +68,8 @@ class VertexValues:
     @staticmethod
     def _choose(own: Rows, values: Any) -> tuple[np.ndarray, int]:
         keys, rows = _by_vertex(values)
+        if isinstance(values, str):
+            raise InputError("values are numbers, not the name of a file; read it first, as with pandas.read_csv()")
         if rows.dtype.kind not in "biuf" or rows.ndim > 2:
             raise InputError(f"values are numbers, or rows of numbers; these are {rows.dtype} of the shape {rows.shape}")
         if rows.ndim == 0:

@@ -260,7 +260,7 @@ class Model:
         remedy = "read the column as text, in pandas with dtype=str and keep_default_na=False"
         gaps = self._facts["words_for_gaps"][place]
         if len(gaps) > 1 and (codes < 0).any():
-            warn(f"column {name!r} has missing values, but the model treats {gaps} as different categories; {remedy}")
+            raise InputError(f"column {name!r}: a missing value may be any of the categories {gaps}; {remedy}")
         if not texts or isinstance(np.asarray(column, object)[np.argmax(codes >= 0)], (str, bytes)):
             return codes, texts
         spellings: dict[Any, list[str]] = {}

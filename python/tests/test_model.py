@@ -157,7 +157,7 @@ def test_the_factors_give_the_score(pstrain, tmp_path):
 def test_categories_that_pandas_has_converted(pstrain, tmp_path):
     for texts, outcome in ((["02134", "10115", "7"], None), (["TRUE", "FALSE", ""], None), (["a", "b", "NA"], None),
                            (["1.1", "1.10", "2"], pytest.raises(superstep.InputError, match="dtype=str")),
-                           (["a", "NA", "None"], pytest.warns(UserWarning, match="dtype=str"))):
+                           (["a", "NA", "None"], pytest.raises(superstep.InputError, match="dtype=str"))):
         (tmp_path / "rows.csv").write_text("c,label\n" + "".join(f"{text},{10 * i}\n" for i, text in enumerate(texts)) * 20)
         pstrain("ridge --data rows.csv --categories c --output m.h5")
         pstrain("--predict m.h5 --data rows.csv --output p.csv")

@@ -149,6 +149,16 @@ class Columns(TableTest):
         (self.work / "test.csv").write_bytes("x,label\n7000 €,1\n".encode("cp1252"))
         self.assertLess(self.predicted_loss(), 0.01)
 
+    def test_a_bare_number_among_percentages_is_a_fraction_or_is_refused(self):
+        self.fit(lambda _, row: {**row, "x": f"{row['x']} %"})
+        self.write("test.csv", [{"x": "0.5", "label": 0}])
+        as_fraction = self.predicted_loss()
+        self.write("test.csv", [{"x": "50 %", "label": 0}])
+        self.assertEqual(self.predicted_loss(), as_fraction)
+        self.write("test.csv", [{"x": "50", "label": 0}])
+        self.pstrain("--predict m.h5 --output p.txt --data test.csv", code=2)
+        self.assertIn("'50' may mean 50 % or 5000 %", self.said.err)
+
     def test_a_first_line_that_has_a_label_may_be_a_row(self):
         (self.work / "sms_idx2.tsv").write_text("".join(f"ham\tsee you at {i}\nspam\twin {i} now\n" for i in range(9)))
         self.pstrain("logistic --data sms_idx2.tsv --label 1", code=2)

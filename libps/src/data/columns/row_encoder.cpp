@@ -19,6 +19,17 @@ std::string advice_for_decimal_marks() {
   return fmt::format("choose with {} or {}", core::option_name("decimal-comma"), core::option_name("decimal-point"));
 }
 
+/// Among percentages, a bare 0.07 is what a program has made of 7 %. A bare 7 may be that too, or lack its sign.
+static void require_percent_sign(const tables::Batch& batch, std::size_t row, std::size_t column) {
+  std::string scratch;
+  const std::string_view text = core::trimmed(text_of(batch.at(row, column), scratch));
+  const std::optional<double> bare = tables::Notation{text.contains(',') ? ',' : '.'}.read(tables::Cell::of_text(text));
+  if (!bare || !(std::abs(*bare) > 1)) return;
+  batch.refuse(row, column,
+               fmt::format("among percentages, {} may mean {:g} % or {:g} %; write it with its sign", in_quotes(text),
+                           *bare, 100 * *bare));
+}
+
 template <class T>
 double checked_number(const tables::Batch& batch, std::size_t row, std::size_t column, const tables::Notation& notation,
                       const std::string& advice) {
@@ -159,6 +170,7 @@ std::optional<T> RowEncoder<T>::number_at(const tables::Batch& batch, std::size_
   if (is_code || !value || !(std::abs(*value) <= static_cast<double>(std::numeric_limits<T>::max()))) [[unlikely]]
     value = stand_in(batch, row, column, is_code);
   if (!value) return std::nullopt;
+  if (notations_[column].unit == "%") require_percent_sign(batch, row, column);
   if (outliers != nullptr && weight_ != 0) outliers->add(column, *value);
   const auto number = static_cast<T>((limits != nullptr ? limited(*value, *limits) : *value) - origins_[column]);
   if (weighs_moments())
