@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(Superstep VERSION 0.6.0 LANGUAGES C CXX
+project(Superstep VERSION 0.7.0 LANGUAGES C CXX
   DESCRIPTION "Graphs, parameter servers and all-reduce on MPI")
 
 if(NOT CMAKE_BUILD_TYPE)

@@ -43,20 +43,20 @@ namespace collectives {
 
 /// The same on all ranks; the constructor of AllReducer verifies that. Zero stands for a measured default.
 struct AllReduceOptions {
-  Algorithm algorithm = kAutomatic;          ///< `automatic`: by node layout and size
-  Operation operation = Operation::sum;      ///< for calls that name none
-  bool reproducible = false;                 ///< fold each element in rank order
-  bool exact = false;                        ///< round floating-point sums only once
-  bool check = check_by_default();           ///< compare the ranks' arguments before each call
-  double timeout_seconds = 600;              ///< of silence until a rank is given up; 0: wait for ever
-  std::size_t segment_bytes = 0;             ///< of a message, in algorithms that cut vectors into segments
-  int channels = 0;                          ///< messages per neighbour at a time (chunked_ring.cpp), at most 16
-  std::size_t block_bytes = 0;               ///< what a rank puts into shared memory at a time
-  std::size_t small_bytes = 0;               ///< vectors up to this size are folded by every rank of a node
-  int simulated_node_size = 0;               ///< take this many consecutive ranks as a node (for tests); 0: ask MPI
-  bool use_shared_memory = true;             ///< false: as if each rank had a node of its own
-  std::shared_ptr<const TuningTable> tuning; ///< null: the built-in rules
-  bool announce_waits = true;                ///< false: no message says what a waiting rank has called
+  Algorithm algorithm = kAutomatic;            ///< `automatic`: by node layout and size
+  Operation operation = Operation::sum;        ///< for calls that name none
+  bool reproducible = false;                   ///< fold each element in rank order
+  bool exact = false;                          ///< round floating-point sums only once
+  bool check = check_by_default();             ///< compare the ranks' arguments before each call
+  double timeout_seconds = 600;                ///< of silence until a rank is given up; 0: wait for ever
+  std::size_t segment_bytes = 0;               ///< of a message, in algorithms that cut vectors into segments
+  int channels = 0;                            ///< messages per neighbour at a time (chunked_ring.cpp), at most 16
+  std::size_t block_bytes = 0;                 ///< what a rank puts into shared memory at a time
+  std::size_t small_bytes = 0;                 ///< vectors up to this size are folded by every rank of a node
+  int simulated_node_size = 0;                 ///< take this many consecutive ranks as a node (for tests); 0: ask MPI
+  bool use_shared_memory = true;               ///< false: as if each rank had a node of its own
+  std::shared_ptr<const TuningTable> tuning{}; ///< null: the built-in rules
+  bool announce_waits = true;                  ///< false: no message says what a waiting rank has called
   /// For use behind a program's own MPI calls, as in the drop-in: the reducer's buffers are outside /dev/shm and are
   /// released without waiting for other ranks, and a rank that has waited for 5 ms polls MPI instead of sleeping.
   bool embedded = false;
