@@ -115,6 +115,15 @@ class NamedLimit(RefusalTest):
             if "-fsanitize" not in metrics["stamp"]["build_flags"]:
                 self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20, f"{output}: {finished.err}")
 
+    def test_no_limit_falls_between_two_sizes_of_a_table_of_names(self):
+        with (self.work / "hashes.csv").open("w", encoding="ascii") as rows:
+            rows.write("source,target\n")
+            rows.writelines(f"{2 * row:032x},{2 * row + 1:032x}\n" for row in range(1_600_000))
+        for mebibytes in range(240, 301, 15):
+            self.run_well("pregel", "degree", "--graph", "hashes.csv", "--threads", "1", "--memory-limit", f"{mebibytes}M",
+                          "--metrics", "m.json", cwd=self.work, timeout=120)
+            self.assertEqual(read_json(self.work / "m.json")["vertices"], 3_200_000)
+
     def test_carried_columns(self):
         with (self.work / "vertices.csv").open("w", encoding="ascii") as rows:
             rows.write("id,text,number\n")

@@ -102,12 +102,13 @@ void IdCollector::begin_run() {
   reserved_keys_ = has_words ? word_table_.reserve(bytes) : has_wide_words ? wide_table_.reserve(bytes) : 0;
 }
 
-/// When a table grows next, it takes two further slots for each key. Texts grow by an eighth until the next look.
+/// A table doubles when it is three quarters full, and asks for all of its new slots at once. Texts grow by an eighth
+/// until the next look.
 bool IdCollector::are_tables_too_large() const {
   constexpr std::size_t kSlot = sizeof(NumberedKey<WideKey>); // no kind has larger ones
   const std::size_t keys = numbers_.bound() - first_number_;
   if (keys < reserved_keys_ && word_table_.is_used() != wide_table_.is_used() && !text_table_.is_used()) return false;
-  const std::uint64_t slots = 2 * kSlot * keys, texts = text_table_.text_bytes();
+  const std::uint64_t slots = 2 * kSlot * keys * 4 / 3, texts = text_table_.text_bytes();
   return !core::detail::make_room(slots + texts / 8) && core::detail::is_short_of_memory() &&
          slots + texts >= core::detail::bytes_for_a_part();
 }
