@@ -2,10 +2,12 @@
 # Installs what Superstep is built from: Debian's packages (as root or through sudo) where GCC 16 and CMake 4.4 are
 # in PATH, or else conda-forge's, which include both.
 #
-#   scripts/install_dependencies.sh [--python | --tests] [--list]
+#   scripts/install_dependencies.sh [--python | --full | --tests] [--list]
 #
 #   --python  also what the Python package is built from
-#   --tests   also that, what its tests use, and a browser for the test of the live view; tests are skipped where
+#   --full    conda-forge's, for Parquet and recovery in place; without micromamba, mamba or conda, as --python with
+#             pandas and Numba
+#   --tests   as --python, what its tests use, and a browser for the test of the live view; tests are skipped where
 #             these cannot be had
 #
 # Does nothing when everything is there, and does not touch an MPI that is installed already (Open MPI or MPICH, also
@@ -28,10 +30,14 @@ test_packages=(chromium chromium-driver python3-selenium)
 python_packages=(pybind11-dev python3-dev python3-numpy)
 python_test_packages=(python3-pytest python3-pandas python3-scipy python3-networkx python3-sklearn python3-mpi4py
   python3-nbclient python3-ipykernel python3-pip python3-h5py python3-matplotlib python3-numba)
-for_tests=no
+for_tests=no prefers_conda=no
 if [ "${1:-}" = --python ]; then
   shift
   packages+=("${python_packages[@]}")
+elif [ "${1:-}" = --full ]; then
+  shift
+  packages+=("${python_packages[@]}" python3-pandas python3-numba)
+  ! conda_program >/dev/null || prefers_conda=yes
 elif [ "${1:-}" = --tests ]; then
   shift
   for_tests=yes
@@ -94,8 +100,8 @@ choose_conda_forge() {
   say "dependencies: from conda-forge, in $CONDA_PREFIX"
 }
 
-if conda_is_active && [ "$CONDA_PREFIX" -ef "$chosen_environment" ]; then
-  choose_conda_forge # environment.yml may have changed
+if [ "$prefers_conda" = yes ] || { conda_is_active && [ "$CONDA_PREFIX" -ef "$chosen_environment" ]; }; then
+  choose_conda_forge # again, as environment.yml may have changed
 elif conda_is_active; then
   say "dependencies: from the active environment $CONDA_PREFIX"
 elif has_toolchain && command -v dpkg-query >/dev/null && install_missing install_dependencies "${packages[@]}"; then

@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
-# From a fresh clone to a first result: installs the dependencies, builds the programs, and ranks the vertices of a
-# generated Kronecker graph by PageRank on several MPI ranks of this machine.
+# From a fresh clone to a first result: installs the dependencies, builds pregel, and ranks the vertices of a
+# generated Kronecker graph by PageRank on several MPI ranks of this machine. At the end it says what the build lacks.
 #
-#   scripts/quickstart.sh [--ranks N] [--scale S] [--skip-install]
+#   scripts/quickstart.sh [--full] [--ranks N] [--scale S] [--skip-install]
 #
+#   --full          builds all programs and the Python package. Where micromamba, mamba or conda is installed, it takes the
+#                   libraries from conda-forge, which adds Parquet and recovery in place
 #   --ranks N       MPI ranks (default 4)
 #   --scale S       the graph has 2^S vertices (default 18)
 #   --skip-install  the dependencies are there; do not look
@@ -16,6 +18,8 @@ source "$(dirname "$0")/lib/common.sh"
 ranks=4
 scale=18
 install=yes
+target=pregel
+dependencies=()
 while [ $# -gt 0 ]; do
   case "$1" in
     --ranks | --scale)
@@ -23,15 +27,17 @@ while [ $# -gt 0 ]; do
       if [ "$1" = --ranks ]; then ranks=$2; else scale=$2; fi
       shift 2
       ;;
+    --full) target=programs dependencies=(--full); shift ;;
     --skip-install) install=no; shift ;;
     -h | --help) print_usage "$0"; exit 0 ;;
     *) echo "quickstart.sh: unknown option $1 (see --help)" >&2; exit 2 ;;
   esac
 done
 
-[ "$install" = no ] || "$repository/scripts/install_dependencies.sh"
+[ "$install" = no ] || "$repository/scripts/install_dependencies.sh" "${dependencies[@]}"
 source "$repository/scripts/lib/mpi_env.sh" # after installing: it looks at mpirun
-build_preset release pregel
+source "$repository/scripts/lib/missing_features.sh"
+build_preset release "$target"
 
 results=$repository/results/quickstart
 mkdir -p "$results"
@@ -70,6 +76,9 @@ say "results in results/quickstart: pagerank.txt, metrics.json"
 say "next: these lines, from the top of the repository, and then docs/start/first_graph.md"
 cat <<'NEXT'
    source scripts/lib/mpi_env.sh
-   cmake --build --preset release --target programs     # the other programs, a few minutes on two cores
-   export PATH=$PWD/build/release/bin:$PATH
+   export PATH=$PWD/build/release/bin:$PATH PYTHONPATH=$PWD/build/release/python
 NEXT
+if has_python_package "$repository/build/release"; then
+  say "the Python package is for $(sed -n 's/^Python_EXECUTABLE:[A-Z]*=//p' "$repository/build/release/CMakeCache.txt")"
+fi
+say_missing_features "$repository/build/release"

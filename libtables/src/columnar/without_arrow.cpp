@@ -13,7 +13,7 @@ void require_arrow(const std::string& action) {
   throw core::InputError(
       "cannot " + action +
       ": Parquet and Arrow files need Apache Arrow, which this build lacks; build in the conda-forge "
-      "environment (micromamba create -f environment.yml), or use CSV");
+      "environment (scripts/quickstart.sh --full), or use CSV");
 }
 
 std::vector<Column> describe_columnar(Part& part) {

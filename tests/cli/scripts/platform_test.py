@@ -1,11 +1,12 @@
-"""Whether scripts/install_dependencies.sh takes Debian's packages or conda-forge's. The package managers are mocks."""
+"""Whether scripts/install_dependencies.sh takes Debian's packages or conda-forge's, and what the quickstart says of its build.
+The package managers are mocks."""
 
 import shutil
 import subprocess
 
 from superstep_cli import REPOSITORY, CliTest, main
 
-TOOLS = ("bash", "env", "dirname", "awk", "mkdir", "cmp", "cp", "rm", "ln", "readlink", "grep", "head", "tail", "flock")
+TOOLS = ("bash", "env", "dirname", "awk", "mkdir", "cmp", "cp", "rm", "ln", "readlink", "grep", "head", "tail", "flock", "mktemp")
 CREATE = 'mkdir -p "$5/bin" && ln -s "$0" "$5/bin/c++" && ln -s "$0" "$5/bin/mpicxx" && echo >>"$HOME/created"'
 
 
@@ -30,14 +31,17 @@ class Platform(CliTest):
         (self.work / "bin" / name).write_text(f"#!/bin/sh\n{commands}\n")
         (self.work / "bin" / name).chmod(0o755)
 
-    def install(self, code=0, **environment):
+    def install(self, code=0, option="", **environment):
         """The last line of output: after success, the conda environment that scripts use from now on."""
-        script = 'scripts/install_dependencies.sh && source scripts/lib/mpi_env.sh && echo "$CONDA_PREFIX"'
+        script = f'scripts/install_dependencies.sh {option} && source scripts/lib/mpi_env.sh && echo "$CONDA_PREFIX"'
+        return self.shell(script, code, **environment).splitlines()[-1]
+
+    def shell(self, script, code=0, **environment):
         run = subprocess.run(["bash", "-c", script], cwd=self.work, text=True, check=False, stdin=subprocess.DEVNULL,
                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                              env={"PATH": f"{self.work}/bin", "HOME": self.work, **environment})
         self.assertEqual(run.returncode, code, run.stdout)
-        return run.stdout.splitlines()[-1]
+        return run.stdout
 
     def created(self):
         return len((self.work / "created").read_text())
@@ -47,6 +51,31 @@ class Platform(CliTest):
         self.mock("sudo", 'echo "$@" >>"$HOME/as_root"')
         self.assertEqual((self.install(), self.created()), ("", 0))
         self.assertRegex((self.work / "as_root").read_text(), "apt-get .* install .*libhdf5-dev")
+
+    def test_a_full_build_takes_conda_forge_where_it_can(self):
+        self.mock("sudo", 'echo "$@" >>"$HOME/as_root"')
+        self.assertEqual(self.install(option="--full"), "")
+        self.assertRegex((self.work / "as_root").read_text(), "apt-get .* install .*pybind11-dev.*python3-numba")
+        self.mock("micromamba", CREATE)
+        self.assertEqual([self.install(option="--full"), self.install()], [self.prefix, self.prefix])
+
+    def test_the_quickstart_names_what_its_build_lacks(self):
+        def said():
+            return self.shell('set -eu; for name in common mpi_env missing_features; do source "scripts/lib/$name.sh"; done; '
+                              'say_missing_features "$PWD"')
+
+        self.mock("pregel", "")
+        self.mock("mpirun", "exit 2")
+        self.assertRegex(said(), "(?s)other than pregel.*Python.*Parquet.*in place.*install micromamba.*quickstart.sh --full")
+        self.mock("micromamba", CREATE)
+        self.mock("pstrain", "")
+        self.assertRegex(said(), r"lacks\n +- the Python package\n +- Parquet.*\n +- recovery.*\n.*conda-forge: \S+ --full\n$")
+        self.mock("mpirun", "")
+        self.mock("ompi_info", "echo FT MPI support: yes")
+        self.assertRegex(said(), r"lacks\n +- the Python package\n== to add that: \S+ --full\n$")
+        (self.work / "python/superstep").mkdir(parents=True)
+        (self.work / "python/superstep/_native.so").touch()
+        self.assertIn("this build has all", said())
 
     def test_an_old_compiler_or_cmake_leads_to_conda_forge(self):
         self.mock("sudo", 'echo "$@" >>"$HOME/as_root"')
