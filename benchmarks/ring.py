@@ -1,7 +1,7 @@
 """The default all-reduce and the chunked ring, against MPI_Allreduce of the MPI that the programs were built with.
 
 A cell has the time of each of the two over that of MPI, for sums of f32. ringbench alternates the algorithms within a run, and
-checks their results. The virtual hosts need root.
+checks their results. On one node, MPI has its own defaults. The virtual hosts need root; as they share the cores, MPI yields there.
 """
 
 import argparse
@@ -41,4 +41,4 @@ BENCHMARK = Benchmark(__doc__, compare, "ringbench", [
     Option("--rates", [1, 10], "of the virtual hosts' links in Gbit/s; without any, only one node is measured", nargs="*", type=int),
     Option("--seconds", 1, "for each size in a run", type=float),
     ROUNDS,
-])
+], defaults={"launcher": "mpirun"})

@@ -17,6 +17,7 @@ REGISTRY = {
     "whole-jobs": ("whole_jobs.studies", "exported tables to result tables, against DuckDB with SciPy and against GraphX"),
     "peers": ("peers.shared_memory", "nine kernels on your graphs, against GAP, NetworKit and SciPy"),
     "algorithms": ("peers.every_algorithm", "every algorithm by command and from Python, against NetworKit and igraph"),
+    "distributed": ("peers.distributed", "the six kernels of Graphalytics over TCP, against libgrape-lite"),
     "own-programs": ("own_programs", "users' programs for shortest paths, against the built-in kernel"),
     "python-programs": ("python_programs", "users' programs in Python, against the built-in algorithms and SciPy"),
     "joins": ("joins", "joins and totals of results, against DuckDB"),
