@@ -7,7 +7,7 @@ from pathlib import Path
 from figures import pyplot
 
 REFERENCE = Path(__file__).resolve().parents[2] / "docs/reference"
-STYLES = (("o", "#0072b2"), ("s", "#e69f00"), ("^", "#009e73"), ("D", "#cc79a7"), ("x", "#000000"))
+STYLES = (("o", "#0072b2"), ("s", "#e69f00"), ("^", "#009e73"), ("D", "#cc79a7"))
 
 
 def main() -> None:
