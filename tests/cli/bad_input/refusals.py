@@ -28,6 +28,14 @@ class RefusalTest(CliTest):
         (self.work / name).write_bytes(data)
         return name
 
+    def expect_refusal_without_a_disk(self, words, ranks):
+        """TMPDIR is absent. Open MPI 5 creates it, so nothing is refused there."""
+        absent = {"TMPDIR": str(self.work / "absent")}
+        self.run_well("pregel", "degree", "--generate", "chain:n=2", environment=absent)
+        if not (self.work / "absent").exists():
+            cause = re.compile(r"M would do; the disk would help, but cannot keep temporary files in \S*/absent: No such")
+            self.expect_refusal(words, cause, ranks=ranks, environment=absent)
+
     def expect_refusal(self, arguments, reason, ranks=None, program="pregel", code=2, **options):
         """Runs on each number of ranks, or on the next if it does not matter. `reason`: what follows "PROGRAM: error: ", as
         a string or a compiled pattern.

@@ -116,8 +116,7 @@ class MemoryLimit(RefusalTest):
         self.expect_refusal(["pagerank", "--combiner", "off", *job, between],
                             re.compile(r"would do \(pagerank with --combiner off needs edges in memory\)$"),
                             ranks=(RANKS,))
-        self.expect_refusal(["wcc", *job, between], re.compile("the disk would help, but cannot keep temporary files in /absent: No such"),
-                            ranks=(1, RANKS), environment={"TMPDIR": "/absent"})
+        self.expect_refusal_without_a_disk(["wcc", *job, between], ranks=(1, RANKS))
 
     def test_a_small_graph_gains_nothing_by_the_disk(self):
         out = self.run_well("pregel", "wcc", "--generate", "kron:scale=8", "--memory-limit", "20M", "--dry-run", ranks=1).out

@@ -167,9 +167,7 @@ class NamedLimit(RefusalTest):
         self.assertEqual(list(self.work.iterdir()), [])
 
     def test_a_folder_in_memory(self):
-        self.expect_refusal(["wcc", "--graph", self.table, "--memory-limit", f"{LIMIT_MEBIBYTES}M"],
-                            re.compile("M would do; the disk would help, but cannot keep temporary files in /absent"), ranks=(1,),
-                            environment={"TMPDIR": "/absent"})
+        self.expect_refusal_without_a_disk(["wcc", "--graph", self.table, "--memory-limit", f"{LIMIT_MEBIBYTES}M"], ranks=(1,))
         self.expect_refusal(["wcc", "--graph", self.table, "--temp-dir", "/dev/shm"], "--temp-dir: /dev/shm is in memory, not on a disk", ranks=(1,))
 
     def test_the_estimate_counts_the_names(self):
