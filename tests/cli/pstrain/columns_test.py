@@ -158,6 +158,10 @@ class Columns(TableTest):
         self.write("test.csv", [{"x": "50", "label": 0}])
         self.pstrain("--predict m.h5 --output p.txt --data test.csv", code=2)
         self.assertIn("'50' may mean 50 % or 5000 %", self.said.err)
+        self.fit(lambda _, row: {**row, "x": f"{row['x']} %".replace(".", ",")}, "--decimal-comma")
+        self.write("test.csv", [{"x": "1.000", "label": 0}])
+        self.pstrain("--predict m.h5 --output p.txt --data test.csv --decimal-comma", code=2)
+        self.assertIn("'1.000' may mean 1000 %", self.said.err)
 
     def test_a_first_line_that_has_a_label_may_be_a_row(self):
         (self.work / "sms_idx2.tsv").write_text("".join(f"ham\tsee you at {i}\nspam\twin {i} now\n" for i in range(9)))

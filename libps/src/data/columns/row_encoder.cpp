@@ -20,14 +20,13 @@ std::string advice_for_decimal_marks() {
 }
 
 /// Among percentages, a bare 0.07 is what a program has made of 7 %. A bare 7 may be that too, or lack its sign.
-static void require_percent_sign(const tables::Batch& batch, std::size_t row, std::size_t column) {
+static void require_percent_sign(const tables::Batch& batch, std::size_t row, std::size_t column, double value) {
   std::string scratch;
   const std::string_view text = core::trimmed(text_of(batch.at(row, column), scratch));
-  const std::optional<double> bare = tables::Notation{text.contains(',') ? ',' : '.'}.read(tables::Cell::of_text(text));
-  if (!bare || !(std::abs(*bare) > 1)) return;
+  if (text.contains('%')) return;
   batch.refuse(row, column,
                fmt::format("among percentages, {} may mean {:g} % or {:g} %; write it with its sign", in_quotes(text),
-                           *bare, 100 * *bare));
+                           value, 100 * value));
 }
 
 template <class T>
@@ -167,10 +166,11 @@ std::optional<T> RowEncoder<T>::number_at(const tables::Batch& batch, std::size_
   std::optional<double> value = number_in(batch.at(row, column), notations_[column]);
   const FeatureLimits* const limits = kinds_[column] == Kind::limited_number ? &columns_.limits.at(column) : nullptr;
   const bool is_code = limits != nullptr && value == limits->code;
+  if (notations_[column].unit == "%" && value && !is_code && std::abs(*value) > 1)
+    require_percent_sign(batch, row, column, *value);
   if (is_code || !value || !(std::abs(*value) <= static_cast<double>(std::numeric_limits<T>::max()))) [[unlikely]]
     value = stand_in(batch, row, column, is_code);
   if (!value) return std::nullopt;
-  if (notations_[column].unit == "%") require_percent_sign(batch, row, column);
   if (outliers != nullptr && weight_ != 0) outliers->add(column, *value);
   const auto number = static_cast<T>((limits != nullptr ? limited(*value, *limits) : *value) - origins_[column]);
   if (weighs_moments())
