@@ -7,7 +7,7 @@
 #   --python  also what the Python package is built from
 #   --full    conda-forge's, for Parquet and recovery in place; without micromamba, mamba or conda, as --python with
 #             pandas and Numba
-#   --tests   as --python, what its tests use, and a browser for the test of the live view; tests are skipped where
+#   --tests   as --python, and also what the tests use, such as a browser for the live view; tests are skipped where
 #             these cannot be had
 #
 # Does nothing when everything is there, and does not touch an MPI that is installed already (Open MPI or MPICH, also
@@ -37,7 +37,7 @@ if [ "${1:-}" = --python ]; then
 elif [ "${1:-}" = --full ]; then
   shift
   packages+=("${python_packages[@]}" python3-pandas python3-numba)
-  ! conda_program >/dev/null || prefers_conda=yes
+  if ! conda_is_active && conda_program >/dev/null; then prefers_conda=yes; fi
 elif [ "${1:-}" = --tests ]; then
   shift
   for_tests=yes

@@ -103,6 +103,8 @@ class Platform(CliTest):
         self.assertIn("install micromamba, mamba or conda", self.install(1, CONDA_PREFIX=self.work))
         self.mock("mpicxx", "")
         self.assertEqual(self.install(CONDA_PREFIX=self.work), str(self.work))
+        self.mock("micromamba", CREATE)
+        self.assertEqual((self.install(option="--full", CONDA_PREFIX=self.work), self.created()), (str(self.work), 0))
 
     def test_half_an_environment_is_made_again(self):
         self.mock("micromamba", CREATE + "; echo no space left; exit 1")
