@@ -30,12 +30,11 @@
 namespace drivers {
 namespace {
 
-/// Its number, or its word: in quotes if it has blanks or quotes.
-std::string class_text(std::size_t number, const std::vector<std::string>& classes) {
-  if (number >= classes.size()) return std::to_string(number);
-  if (classes[number].find_first_of(" \t\"") == std::string::npos) return classes[number];
+/// In quotes if it has blanks or quotes.
+std::string class_text(const std::string& name) {
+  if (name.find_first_of(" \t\"") == std::string::npos) return name;
   std::ostringstream quoted;
-  quoted << std::quoted(classes[number], '"', '"');
+  quoted << std::quoted(name, '"', '"');
   return quoted.str();
 }
 
@@ -48,7 +47,7 @@ class PredictionLines final : public PredictionOutput<T> {
                   std::size_t outputs)
       : comm_(comm), outputs_(outputs) {
     for (std::size_t c = 0; !stored.options.is_regression() && c < std::max<std::size_t>(2, outputs); ++c)
-      classes_.push_back(class_text(c, stored.columns.classes) + ' ');
+      classes_.push_back(class_text(class_name(stored.columns, c)) + ' ');
     on_first_rank([&] { file_.emplace(path); });
   }
 

@@ -41,6 +41,11 @@ class Labels(CliTest):
         self.assertIn("+ 0 skipped", self.said)
         self.assertEqual(self.predictions(job + " --resume"), ["EU", "NA", "EU"])
 
+    def test_lines_of_predictions_spell_the_classes_as_the_labels_do(self):
+        for job, first, second in ("logistic", "-1", "1"), ("softmax", "1", "-1"), ("logistic", "True", "False"):
+            self.write_classes(first, second)
+            self.assertEqual(self.predictions(job), [first, second, first])
+
     def test_a_job_of_0_4_0_goes_on_without_that_class(self):
         job = "logistic --checkpoint-dir ck --checkpoint-every 4"
         self.write_classes("EU", "")
