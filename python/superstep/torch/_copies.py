@@ -33,7 +33,7 @@ _NOT_SEARCHED = (str, int, float, torch.optim.Optimizer, torch.utils.data.Datase
 Path = tuple[Any, ...]  # a function, its variable, and keys
 
 
-def _frames_of_script() -> list[types.FrameType]:
+def frames_of_script() -> list[types.FrameType]:
     """From the training function inwards."""
     frames: list[types.FrameType] = []
     frame = inspect.currentframe()
@@ -44,7 +44,7 @@ def _frames_of_script() -> list[types.FrameType]:
     return frames[::-1]
 
 
-def _variables_of(frame: types.FrameType) -> dict[str, Any]:
+def variables_of(frame: types.FrameType) -> dict[str, Any]:
     local = frame.f_locals
     found = {**{name: frame.f_globals[name] for name in frame.f_code.co_names if name in frame.f_globals}, **local}
     if type(local) is dict and frame.f_code.co_flags & inspect.CO_OPTIMIZED:
@@ -60,14 +60,17 @@ def _shown(path: Path) -> str:
     return ".".join(str(key) for key in path[1:] if key not in _OF_MODULES)
 
 
+def is_installed(module: str) -> bool:
+    """Whether the module of this name is a library's, and not the script's."""
+    return is_library(module) or "-packages" in (getattr(sys.modules.get(module), "__file__", None) or "")
+
+
 def _is_of_the_script(item: Any) -> bool:
     """A module, or an object whose class is not installed. What yields samples is restored by reading it again."""
     kind = type(item)
     if issubclass(kind, torch.nn.Module):
         return True
-    path = getattr(sys.modules.get(kind.__module__), "__file__", None) or ""
-    is_installed = is_library(kind.__module__) or "-packages" in path
-    return not is_installed and not any(hasattr(kind, name) for name in ("__iter__", "__next__", "__getitem__"))
+    return not is_installed(kind.__module__) and not any(hasattr(kind, name) for name in ("__iter__", "__next__", "__getitem__"))
 
 
 class Copies:
@@ -80,10 +83,10 @@ class Copies:
         self._numbers: dict[Path, dict[Any, Any]] = {}  # of what holds them, such as the count of an average's updates
         self._objects: dict[Path, type] = {}  # of the script
         self._changed: set[Path] = set()
-        for frame in _frames_of_script():
+        for frame in frames_of_script():
             function = frame.f_code.co_name
             function += "'" * sum(other.rstrip("'") == function for other in self._frames)
-            for name, value in sorted(_variables_of(frame).items()):
+            for name, value in sorted(variables_of(frame).items()):
                 for path, item in filter(None, itertools.islice(self._search((function, name), value, _DEEPEST), _MOST_VISITED)):
                     if not isinstance(item, torch.Tensor):
                         self._frames[function] = frame
@@ -121,7 +124,7 @@ class Copies:
 
     def _present(self, paths: Iterable[Path]) -> Iterator[tuple[Path, list[Any]]]:
         """The paths that still lead somewhere, each with all that is on it."""
-        variables = {function: _variables_of(frame) for function, frame in self._frames.items()}
+        variables = {function: variables_of(frame) for function, frame in self._frames.items()}
         for path in paths:
             with contextlib.suppress(LookupError, TypeError):
                 yield path, list(itertools.accumulate(path[2:], lambda item, key: _items_of(item)[key], initial=variables[path[0]][path[1]]))

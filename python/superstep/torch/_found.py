@@ -32,9 +32,10 @@ from ._kept_objects import (
     wrapped_by,
 )
 from ._values import checksum, plain, restored
+from ._variables import Variables
 
 NameOf = Callable[[torch.Tensor], "str | None"]  # of a kept parameter
-_COPIES = "the tensors of the script"
+_COPIES, _VARIABLES = "the tensors of the script", "the variables of the script"
 
 
 def _numbers_of(item: Any) -> dict[str, Any]:
@@ -101,6 +102,7 @@ class Found:
         self._constants: list[tuple[KeptObject, str, str, int]] = []
         self._embeddings: list[tuple[Embedding, int]] = []
         self._copies: Copies | None = None
+        self._variables: Variables | None = None
         self._has_updated = False
         self._refusal: str | None = None
         self._knows_all_kept = not any(map(_may_copy_a_model, given))
@@ -109,7 +111,7 @@ class Found:
 
     def close(self) -> None:
         self._hooks.close()
-        self._copies = None  # it refers to the variables of the script
+        self._copies = self._variables = None  # they refer to the variables of the script
 
     def search(self, name_of: NameOf, of_data: Mapping[str, KeptObject], shapes: Collection[torch.Size]) -> None:
         """When the loop begins. `shapes` are those of the kept tensors."""
@@ -135,6 +137,7 @@ class Found:
         self.of_data = [keeper for keeper in of_data.values() if id(keeper.item) not in self._covered]
         self.keepers.update((name, keeper) for name, keeper in of_data.items() if keeper in self.of_data)
         self._copies = Copies(self._covered | {id(item) for _, item in named} | {id(keeper.item) for keeper in self.of_data}, shapes, name_of)
+        self._variables = Variables()
         self._hooks.callback(register_optimizer_step_pre_hook(self._note_update).remove)
 
     def _forbid_changes(self, keeper: KeptObject, name: str, reason: str) -> None:
@@ -232,12 +235,15 @@ class Found:
     def state(self) -> dict[str, Any]:
         states = {name: keeper.state() for name, keeper in self.keepers.items()}
         states[_COPIES] = self._copies.state() if self._copies else {}
+        states[_VARIABLES] = self._variables.state() if self._variables else {}
         return {name: plain(state, name, self._meshes) for name, state in states.items()}
 
     def load(self, state: Mapping[str, Any] | None) -> None:
         """`state` is None for a checkpoint up to version 3."""
         if state is not None and self._copies is not None:
             self._copies.load(restored(state.get(_COPIES, {})))
+        if state is not None and self._variables is not None:
+            self._variables.load(restored(state.get(_VARIABLES, {})))
         for name, keeper in list(self.keepers.items()):
             if state is None:
                 if _runtime.rank() == 0:

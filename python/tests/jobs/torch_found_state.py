@@ -14,6 +14,7 @@ import itertools
 import math
 import signal
 import sys
+import time
 import types
 import warnings
 
@@ -437,7 +438,33 @@ def replaces_a_layer(job, model):
     model[0] = nn.Linear(2, 1)
 
 
-EXACT = [made_after_keep, own_classes, scaler_and_average, communication_hook, *([accelerated] if accelerate else []),
+def own_variables(job):
+    global updates
+    model, optimizer = with_its_optimizer()
+    count, best, mean, losses, is_warm, updates = 0, math.inf, None, [], False, 0
+    total, by_column, decayed, seen = torch.zeros(()), torch.zeros(2), torch.zeros(5000), np.zeros(3)
+    same_list, began = losses, time.monotonic()
+    first_time = began
+
+    def count_so_far():
+        return count
+
+    job.keep(model=model)
+    for x in batches(job):
+        assert began >= first_time
+        began = time.monotonic()
+        update(model, optimizer, x * (count + is_warm))
+        loss = model(x).detach().square().mean()
+        count, updates, best, is_warm = count + 1, updates + 2, min(best, loss.item()), is_warm or count == 1
+        mean = loss if mean is None else 0.9 * mean + 0.1 * loss
+        losses.append(loss.item() / count_so_far())
+        total += loss
+        by_column, decayed = by_column + x.sum(0), 0.5 * decayed + loss
+        seen[job.step % 3] += 1
+    return values(model), count, updates, best, mean.item(), same_list, total.item(), by_column.tolist(), decayed.tolist(), list(seen)
+
+
+EXACT = [made_after_keep, own_variables, own_classes, scaler_and_average, communication_hook, *([accelerated] if accelerate else []),
          loop_with(data=Noisy), loop_with(data=with_workers), loop_with(take=in_groups), loop_with(take=in_groups, kind="fsdp"),
          loop_with(take=in_groups, kind="local"), loop_with(take=list), skips_the_first_batch, optimizer_of_one_step,
          adds_a_hook(lambda step: step >= 3), keeps_an_object, own_averages, own_counters, loop_with(data=Counting),
