@@ -6,6 +6,7 @@
 #include <numeric>
 
 #include "column_making.hpp"
+#include "core/error.hpp"
 #include "core/parse_integer.hpp"
 #include "exchange/string_exchange.hpp"
 
@@ -54,8 +55,19 @@ SharedWords::SharedWords(core::UntouchedVector<std::uint64_t> own) {
   owner = kept;
 }
 
-std::string_view TableColumn::text(std::size_t row) const noexcept {
+std::string_view TableColumn::text(std::size_t row) const {
+  if (kind() != ColumnKind::text) refuse_call("text");
   return (*buffers_.texts)[row];
+}
+
+double TableColumn::integer_as_real(std::size_t row) const {
+  if (kind() == ColumnKind::natural) return static_cast<double>(word(row));
+  if (kind() != ColumnKind::integer && kind() != ColumnKind::boolean) refuse_call("real");
+  return static_cast<double>(integer(row));
+}
+
+void TableColumn::refuse_call(const char* function) const {
+  throw core::InputError(std::string(function) + "() cannot read a column of the type " + type_.name);
 }
 
 namespace {

@@ -99,12 +99,17 @@ class TableColumn {
   }
   /// Of a kind that has one word for a cell.
   [[nodiscard]] std::uint64_t word(std::size_t row) const noexcept { return buffers_.words.span[row]; }
-  /// Of an integer, a boolean or a time.
-  [[nodiscard]] std::int64_t integer(std::size_t row) const noexcept { return static_cast<std::int64_t>(word(row)); }
-  /// Of a real.
-  [[nodiscard]] double real(std::size_t row) const noexcept { return std::bit_cast<double>(word(row)); }
-  /// Of a text; empty for a null.
-  [[nodiscard]] std::string_view text(std::size_t row) const noexcept;
+  /// Of an integer, a boolean or a time. Throws InputError for a real or a text.
+  [[nodiscard]] std::int64_t integer(std::size_t row) const {
+    if (kind() == ColumnKind::real || kind() == ColumnKind::text) refuse_call("integer");
+    return static_cast<std::int64_t>(word(row));
+  }
+  /// Of a real, or of an integer, which it converts. Throws InputError for other kinds.
+  [[nodiscard]] double real(std::size_t row) const {
+    return kind() == ColumnKind::real ? std::bit_cast<double>(word(row)) : integer_as_real(row);
+  }
+  /// Of a text; empty for a null. Throws InputError for other kinds.
+  [[nodiscard]] std::string_view text(std::size_t row) const;
   /// Of any kind, as a text file has it; a list in JSON. It is empty for a null, and may lie in `scratch`.
   [[nodiscard]] std::string_view spelled(std::size_t row, std::string& scratch) const;
 
@@ -114,6 +119,9 @@ class TableColumn {
   [[nodiscard]] TableColumn called(std::string type) const { return {ColumnType(std::move(type)), buffers_}; }
 
  private:
+  [[noreturn]] void refuse_call(const char* function) const;
+  [[nodiscard]] double integer_as_real(std::size_t row) const;
+
   ColumnType type_;
   Buffers buffers_;
 };
