@@ -18,6 +18,7 @@
 #include "finished_step.hpp"
 #include "graph/partition/description.hpp"
 #include "io/stored/stored_versions.hpp"
+#include "job_identity.hpp"
 #include "pregel/error.hpp"
 #include "recovery_text.hpp"
 #include "run_watch.hpp"
@@ -175,8 +176,7 @@ Placement Job::placement() {
 }
 
 std::optional<LoadedGraph> Job::stored_graph(const GraphNeeds& needs, const GraphSource& source) {
-  return stored_graph(
-      0, [&](const auto&) { return needs; }, source);
+  return stored_graph(0, [&](const auto&) { return needs; }, source);
 }
 
 std::optional<LoadedGraph> Job::stored_graph(std::size_t step, const NeedsOfSteps& needs, const GraphSource& source,
@@ -228,9 +228,19 @@ AlgorithmRun Job::run_step(std::size_t step, const DistributedGraph& graph, nloh
 }
 
 LoadedGraph Job::load_graph(const GraphSource& source, const GraphNeeds& needs) {
-  std::optional<LoadedGraph> loaded = stored_graph(needs, source);
   GraphSource with_weights = source;
   with_weights.file.weights_if_declared = source.file.weights_if_declared || needs.weights;
+  if (saves()) {
+    const nlohmann::json options = options_of(with_weights);
+    const nlohmann::json whole = {options, files_of(source)};
+    core::agree(world(), [&] {
+      if (!source_.is_null() && source_ != whole)
+        throw core::InputError("a Job with checkpoints has one graph: use a Pipeline for several");
+    });
+    source_ = whole;
+    checkpoints_.front().name_source(options, files_of(source));
+  }
+  std::optional<LoadedGraph> loaded = stored_graph(needs, source);
   if (!loaded) loaded = pregel::load_graph(world(), with_weights, needs, placement(), team_);
   keep_graph(*loaded);
   return std::move(*loaded);

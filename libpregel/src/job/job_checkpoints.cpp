@@ -69,6 +69,8 @@ JobCheckpoints::JobCheckpoints(CheckpointOptions options, nlohmann::json identit
     : options_(std::move(options)),
       identity_(std::move(identity)),
       graph_source_(std::move(graph_source)),
+      has_own_identity_(!identity_.empty()),
+      has_own_source_(!graph_source_.empty() || !options_.graph_files.empty()),
       observers_(std::move(observers)),
       graphs_(options_.directory, kGraphPrefix, 1),
       states_(options_.directory, kStatePrefix, options_.keep),
@@ -80,6 +82,7 @@ JobCheckpoints::~JobCheckpoints() = default;
 void JobCheckpoints::prepare(const core::Communicator& comm) {
   if (log_) core::agree(comm, [&] { log_->prepare(); });
   if (!on_disk()) return;
+  if (!has_own_identity_) identity_ = core::detail::parse_json(core::broadcast_string(comm, identity_of_process(), 0));
   core::agree(comm, [&] {
     if (comm.rank() != 0) return;
     const std::string& directory = options_.directory;
@@ -143,6 +146,20 @@ void JobCheckpoints::begin_attempt(const core::Communicator& comm, std::uint64_t
   on_disk_.reset();
   restored_from_.reset();
   new_log_due_ = 0;
+}
+
+void JobCheckpoints::name_source(const nlohmann::json& options, const std::map<std::string, std::string>& files) {
+  if (!on_disk() || has_own_source_) return;
+  if (core::all_reduce_value(*comm_, graph_source_.empty() ? 0 : 1, core::Reduce::min) != 0) return;
+  nlohmann::json source = options;
+  for (const auto& [name, path] : files) {
+    const std::string content = core::content_in_words(*comm_, path);
+    source[name] = path;
+    if (content.empty()) continue;
+    source[content_key(name)] = content;
+    options_.graph_files[name] = path;
+  }
+  graph_source_ = std::move(source);
 }
 
 bool JobCheckpoints::rank_0_sees(const std::function<bool()>& look) const {
@@ -287,6 +304,7 @@ void JobCheckpoints::keep_graph(const LoadedGraph& loaded, const std::vector<std
 
 nlohmann::json JobCheckpoints::briefing() const {
   nlohmann::json briefing = {{"written", written_}, {"log", own_logs_.name}, {"superstep", own_logs_.superstep}};
+  briefing.update({{"source", graph_source_}, {"files", options_.graph_files}});
   if (const std::optional<Partitioner>& writers = own_logs_.partitioner)
     briefing.update({{"partition", describe_partitioner(*writers)}, {"ranks", writers->ranks()}});
   return briefing;
@@ -294,6 +312,8 @@ nlohmann::json JobCheckpoints::briefing() const {
 
 void JobCheckpoints::take_briefing(const nlohmann::json& briefing) {
   written_ = briefing.at("written");
+  graph_source_ = briefing.at("source");
+  briefing.at("files").get_to(options_.graph_files);
   own_logs_ = {briefing.at("log"), briefing.at("superstep")};
   if (briefing.contains("partition"))
     own_logs_.partitioner = described_partitioner(briefing["partition"], briefing.at("ranks"));
@@ -346,6 +366,7 @@ void JobCheckpoints::require_same(const nlohmann::json& wanted, const nlohmann::
 
 std::optional<std::string> JobCheckpoints::difference_to_job(const nlohmann::json& meta) const {
   const nlohmann::json& saved = meta.at("job");
+  if (!has_own_identity_ && saved.empty()) return std::nullopt; // up to 0.6.0, nothing took its place
   return core::checkpoint::first_difference(
       compared_options(identity_, saved, options_.job_files, records_file_contents(meta)), saved);
 }
@@ -356,6 +377,7 @@ void JobCheckpoints::require_same_job(const nlohmann::json& meta) const {
 }
 
 bool JobCheckpoints::confirm_source(const nlohmann::json& meta) const {
+  if (!has_own_source_ && meta.at("source").empty()) return options_.graph_files.empty(); // as up to 0.6.0
   const nlohmann::json saved = migrated_source(meta);
   const bool has_checksums = records_file_contents(meta);
   require_same(compared_options(graph_source_, saved, options_.graph_files, has_checksums), saved, "graph");

@@ -9,6 +9,17 @@
 
 namespace pregel {
 
+struct GraphSource;
+
+/// For a job without an identity: the build of the executable, and its arguments but `--resume`. As JSON text.
+[[nodiscard]] std::string identity_of_process();
+
+/// All that decides which graph `source` gives, but its files.
+[[nodiscard]] nlohmann::json options_of(const GraphSource& source);
+
+/// Those that `source` names.
+[[nodiscard]] std::map<std::string, std::string> files_of(const GraphSource& source);
+
 /// The key of the checksum of the file that `option` names.
 [[nodiscard]] inline std::string content_key(const std::string& option) {
   return "the content of " + option;

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <csignal>
 #include <cstdint>
+#include <filesystem>
+#include <fstream>
 #include <numeric>
 #include <optional>
 #include <string>
@@ -14,6 +16,7 @@
 
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/run/started_alike.hpp"
 #include "core/temporary_directory.hpp"
 #include "pregel/engine/engine.hpp"
 #include "pregel/pipeline/pipeline.hpp"
@@ -69,17 +72,28 @@ class Story final : public RunObserver {
 
 class Jobs : public testing::Test {
  protected:
+  Jobs() { write_chain(""); }
+
+  /// Collective.
+  void write_chain(const std::string& further_edges) const {
+    core::barrier(world());
+    if (world().rank() == 0) {
+      std::ofstream file(edges_);
+      for (std::uint64_t v = 1; v < kLength; ++v) file << v - 1 << ' ' << v << '\n' << v << ' ' << v - 1 << '\n';
+      file << further_edges;
+    }
+    core::barrier(world());
+  }
+
   /// One launch. Collective.
-  RunReport launch(Story& story, bool give_graph = true) {
+  RunReport launch(Story& story) {
     core::Session session;
     Job job(session, {.checkpoints = {.directory = directory_.file("job"), .every = 1000, .resume = true},
-                      .identity = {{"program", "steps"}},
+                      .identity = identity_,
                       .observers = {&story}});
     RunReport report;
     job.run([&] {
-      GraphSource source;
-      source.generator = give_graph ? "chain:n=" + std::to_string(kLength) : "no generator";
-      const LoadedGraph loaded = job.load_graph(source);
+      const LoadedGraph loaded = job.load_graph(source_);
       EXPECT_EQ(loaded.graph.vertex_count, kLength);
       Engine<Steps> engine(loaded.graph, {}, job.team(), job.run_options());
       report = engine.run();
@@ -90,7 +104,21 @@ class Jobs : public testing::Test {
     return report;
   }
 
+  /// Of a launch; empty if there is none. Collective.
+  std::string refusal() {
+    try {
+      Story story;
+      (void)launch(story);
+    } catch (const core::InputError& error) {
+      return error.what();
+    }
+    return "";
+  }
+
   const test::TemporaryDirectory directory_{world()};
+  const std::string edges_ = directory_.file("edges.txt");
+  GraphSource source_{.file = {.graph_file = edges_}};
+  nlohmann::json identity_ = {{"program", "steps"}};
   std::optional<std::uint64_t> resumed_from_;
 };
 
@@ -150,12 +178,62 @@ TEST_F(Jobs, StopOnSignalAndGoOn) {
   EXPECT_EQ(stopped.written_, (std::vector<std::uint64_t>{0, 5}));
 
   Story rest;
-  const RunReport report = launch(rest, false); // the graph is stored
+  if (world().rank() == 0) std::filesystem::remove(edges_); // the graph is stored
+  const RunReport report = launch(rest);
   EXPECT_EQ(resumed_from_, 5U);
   EXPECT_EQ(rest.first_, 5U);
   EXPECT_TRUE(rest.ended_);
   EXPECT_EQ(report.supersteps(), rest.first_ + rest.supersteps_);
   EXPECT_EQ(report.supersteps(), kLength + 1); // the last vertex answers
+}
+
+TEST_F(Jobs, ResumeOnlyOnTheirOwnGraph) {
+  ASSERT_EQ(refusal(), "");
+  write_chain("0 5\n");
+  EXPECT_TRUE(refusal().contains("the content of graph_file was"));
+  write_chain("");
+  source_.file.directed = false;
+  EXPECT_TRUE(refusal().contains("for its graph directed was"));
+  source_ = {.file = {.graph_file = directory_.file("absent.txt")}};
+  EXPECT_TRUE(refusal().contains("for its graph graph_file was"));
+
+  if (world().rank() == 0) std::filesystem::rename(edges_, source_.file.graph_file);
+  EXPECT_EQ(refusal(), "");
+  EXPECT_EQ(resumed_from_, 0U);
+}
+
+TEST_F(Jobs, WithoutAnIdentityBelongToTheirExecutableAndArguments) {
+  identity_ = nlohmann::json::object();
+  ASSERT_EQ(refusal(), "");
+  EXPECT_EQ(refusal(), "");
+  EXPECT_EQ(resumed_from_, 0U);
+  identity_ = {{"without a JobOptions::identity, the executable", "another"}};
+  EXPECT_TRUE(refusal().contains("the executable was " + core::build_identity()));
+}
+
+TEST_F(Jobs, WithCheckpointsRefuseASecondGraph) {
+  core::Session session;
+  Job job(session, {.checkpoints = {.directory = directory_.file("job"), .every = 1000}});
+  const auto load_two = [&] {
+    (void)job.load_graph({.generator = "chain:n=3"});
+    (void)job.load_graph({.generator = "chain:n=4"});
+  };
+  EXPECT_THROW(job.run(load_two), core::InputError);
+}
+
+TEST_F(Jobs, CellsAreReadByTheirType) {
+  core::Session session;
+  Pipeline pipeline(session, {});
+  pipeline.run([&] {
+    const Graph square = pipeline.read({.generator = "grid:rows=2,cols=2"});
+    const VertexTable cores = square.run("kcore"), ranks = square.run("pagerank");
+    const TableColumn whole = cores.column("core").cells, real = ranks.column("rank").cells;
+    for (std::size_t row = 0; row < whole.size(); ++row) {
+      EXPECT_EQ(whole.real(row), 2);
+      EXPECT_THROW((void)whole.text(row), core::InputError);
+      EXPECT_THROW((void)real.integer(row), core::InputError);
+    }
+  });
 }
 
 } // namespace

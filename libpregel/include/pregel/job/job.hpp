@@ -54,6 +54,7 @@ struct JobOptions {
   Distribution distribution{};                     ///< their vertex cut and exchange
   CheckpointOptions checkpoints{};                 ///< none unless a directory or memory is given
   /// What must be equal for the job to go on from the checkpoints of another one: a flat object of option and value.
+  /// If it is empty, the executable and its arguments must be equal.
   nlohmann::json identity = nlohmann::json::object();
   nlohmann::json graph_source = nlohmann::json::object(); ///< the same for the stored graph
   double silence_limit = 0;    ///< seconds until a rank that is stopped, or computes one superstep, is killed; 0: never
@@ -85,7 +86,8 @@ class Job {
   [[nodiscard]] core::ThreadTeam& team() noexcept { return team_; }
 
   // For `attempt`.
-  /// The stored graph, or else the one of `source`, which is stored if the job has checkpoints. Collective.
+  /// The stored graph, or else the one of `source`, which is stored if the job has checkpoints. InputError if the
+  /// stored one is of another source. Collective.
   [[nodiscard]] LoadedGraph load_graph(const GraphSource& source, const GraphNeeds& needs = {});
   /// The stored graph if there is one. If `source` is a prepared graph, it gets the partition of that. Collective.
   [[nodiscard]] std::optional<LoadedGraph> stored_graph(const GraphNeeds& needs, const GraphSource& source = {});
@@ -133,6 +135,7 @@ class Job {
   std::size_t step_ = 0;
   RecoveryLog recoveries_;
   std::optional<Partitioner> partitioner_; // of the attempt at hand, or adapted for the next
+  nlohmann::json source_;                  // what load_graph() was asked for
   std::uint64_t attempts_ = 0;
   bool prepared_ = false;
   std::optional<std::uint64_t> resumed_from_;

@@ -55,7 +55,8 @@ using NeedsOfSteps = std::function<GraphNeeds(const std::vector<std::size_t>& st
 /// Stores a job's graph and states, and finds them again after a failure or in a new launch.
 class JobCheckpoints final : public Checkpointer {
  public:
-  /// `identity`: what must be equal for a state to be taken over, as a flat object of option and value.
+  /// `identity`: what must be equal for a state to be taken over, as a flat object of option and value. If it is
+  /// empty, the executable and its arguments must be.
   /// `graph_source`: the same for the stored graph; empty if the job does not say where its graph comes from.
   /// `observers` must outlive this.
   explicit JobCheckpoints(CheckpointOptions options, nlohmann::json identity = nlohmann::json::object(),
@@ -73,6 +74,10 @@ class JobCheckpoints final : public Checkpointer {
 
   /// An attempt of the job begins on `comm`; `attempt` counts the ones before. Local.
   void begin_attempt(const core::Communicator& comm, std::uint64_t attempt);
+
+  /// For a job that was given no `graph_source`: from now on a stored graph must be of these options and files, as far
+  /// as the files still exist. Collective.
+  void name_source(const nlohmann::json& options, const std::map<std::string, std::string>& files);
 
   /// The stored graph, placed anew, for runs by `team`; nothing if none was stored, or, with a warning, if it is
   /// damaged. InputError on every rank if it came from another source. Collective.
@@ -159,6 +164,7 @@ class JobCheckpoints final : public Checkpointer {
 
   CheckpointOptions options_;
   nlohmann::json identity_, graph_source_;
+  bool has_own_identity_, has_own_source_; // as given to the constructor
   std::vector<RunObserver*> observers_;
   core::checkpoint::Store graphs_, states_;
   core::checkpoint::PartnerMemory graph_copies_{1}, state_copies_{2};
