@@ -121,7 +121,7 @@ class OutputsTest(CliTest):
                 self.run_well("pstrain", kind, "--data", train, "--output", model)
                 out = self.run_well("pstrain", "--predict", model, "--data", other, "--output", text, "--metrics",
                                     metrics).out
-                self.assertEqual([line.split()[0] for line in text.read_text().splitlines()], ["1", "0"])
+                self.assertEqual([line.split()[0] for line in text.read_text().splitlines()], ["1", "-1"])
                 self.assertNotRegex(out, "accuracy|loss")
                 self.assertIsNone(read_json(metrics)["accuracy"])
                 self.assertIsNone(read_json(metrics)["loss"])
