@@ -65,7 +65,7 @@ def is_installed(module: str) -> bool:
     return is_library(module) or "-packages" in (getattr(sys.modules.get(module), "__file__", None) or "")
 
 
-def _is_of_the_script(item: Any) -> bool:
+def is_of_the_script(item: Any) -> bool:
     """A module, or an object whose class is not installed. What yields samples is restored by reading it again."""
     kind = type(item)
     if issubclass(kind, torch.nn.Module):
@@ -109,7 +109,7 @@ class Copies:
         elif depth > 0 and id(item) not in self._seen and not issubclass(type(item), _NOT_SEARCHED) and not is_a(item, "Metric"):
             self._seen.add(id(item))
             items = _items_of(item)
-            if items and _is_of_the_script(item):
+            if items and is_of_the_script(item):
                 yield path, item
             for key, part in list(items.items()) if isinstance(items, dict) else enumerate(items):
                 if type(key) in (str, int):

@@ -136,8 +136,9 @@ class Found:
                 self._forbid_changes(FoundObject(item), name, "there are several of its kind; give it to keep()")
         self.of_data = [keeper for keeper in of_data.values() if id(keeper.item) not in self._covered]
         self.keepers.update((name, keeper) for name, keeper in of_data.items() if keeper in self.of_data)
-        self._copies = Copies(self._covered | {id(item) for _, item in named} | {id(keeper.item) for keeper in self.of_data}, shapes, name_of)
-        self._variables = Variables()
+        covered = self._covered | {id(item) for _, item in named} | {id(keeper.item) for keeper in self.of_data}
+        self._copies = Copies(covered, set(shapes), name_of)
+        self._variables = Variables(covered, sum(shape.numel() for shape in shapes))
         self._hooks.callback(register_optimizer_step_pre_hook(self._note_update).remove)
 
     def _forbid_changes(self, keeper: KeptObject, name: str, reason: str) -> None:

@@ -181,7 +181,7 @@ class Kept:
         if self.found is None:
             return
         tensors = [*self._parameters, *(buffer for module in self.modules.values() for buffer in module.buffers())]
-        self.found.search(self._names_of_parameters(), of_data, {tensor.shape for tensor in tensors})
+        self.found.search(self._names_of_parameters(), of_data, [tensor.shape for tensor in tensors])
         trained = {id(p) for optimizer in self.found.optimizers for p in parameters_of(optimizer)}
         if not self.hides_gradients:  # FSDP2 exchanges parameters itself
             self._trained = {name: parameter for prefix, module in self.modules.items()

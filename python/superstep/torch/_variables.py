@@ -1,4 +1,4 @@
-"""The script's variables that the loop changes: counters, running means, lists of losses. Functions are local.
+"""The plain data that the loop changes in the script's variables: counters, histories, the best weights. Functions are local.
 
 A state is taken while the script waits for its next batch, and is restored while it waits for its first one. So each variable gets the
 value that it has at that place in an undisturbed run.
@@ -6,43 +6,38 @@ value that it has at that place in an undisturbed run.
 
 from __future__ import annotations
 
+import argparse
+import contextlib
 import ctypes
-import dataclasses
+import functools
+import inspect
 import sys
 import time
 import types
-from collections.abc import Iterator
+from collections.abc import Callable, Collection, Iterator
 from typing import Any
 
-import numpy as np
 import torch
 
 from .. import _runtime
-from ._copies import frames_of_script, is_installed, variables_of
-from ._values import checksum
+from ._copies import frames_of_script, is_installed, is_of_the_script, variables_of
+from ._data import (
+    Copier,
+    NoData,
+    Packer,
+    TooLarge,
+    are_equal,
+    elements_of,
+    is_array,
+    unpacked,
+)
+from ._in_place import Originals, filled, members_of
+from ._values import checksum, copied
 
-_MOST_ELEMENTS = 4096  # of an array or list whose content is compared in every step
+_MOST_COMPARED_ELEMENTS = 4096  # of an array, in every step
+_DEEPEST = 3  # objects between a variable and an attribute
 _CLOCKS = [(clock, clock()) for clock in (time.time, time.monotonic)]
-
-
-def _is_array(value: Any) -> bool:
-    if type(value) is torch.Tensor:
-        return bool(value.is_cpu and value.layout == torch.strided and not value.is_nested)
-    return type(value) is np.ndarray and value.dtype.kind in "biufc"
-
-
-def _is_number(value: Any) -> bool:
-    return type(value) in (bool, int, float) or isinstance(value, (np.number, np.bool_)) or (_is_array(value) and value.ndim == 0)
-
-
-def _is_list_of_numbers(value: Any) -> bool:
-    return type(value) is list and set(map(type, value)) <= {bool, int, float}
-
-
-def _is_small(value: Any) -> bool:
-    if _is_array(value):
-        return bool(np.prod(value.shape) <= _MOST_ELEMENTS)
-    return type(value) is list and len(value) <= _MOST_ELEMENTS and _is_list_of_numbers(value)
+Place = tuple[str, Any, Callable[[Any], None]]  # its name, its value, and what assigns another
 
 
 def _is_a_time(value: Any) -> bool:
@@ -50,10 +45,14 @@ def _is_a_time(value: Any) -> bool:
     return type(value) is float and not value.is_integer() and any(start <= value <= clock() for clock, start in _CLOCKS)
 
 
-def _may_be_set_by_a_signal(frame: types.FrameType, name: str, value: Any) -> bool:
+def _may_be_set_by_a_signal(code: types.CodeType, name: str, value: Any) -> bool:
     """A flag that asks the loop to stop must not stop the next launch."""
-    code = frame.f_code
     return type(value) is bool and (name in code.co_cellvars or name not in code.co_varnames)
+
+
+def _may_hold_the_loop(frame: types.FrameType) -> bool:
+    """A generator between the job and the loop holds batches, which belong to one number of ranks."""
+    return not frame.f_code.co_flags & inspect.CO_GENERATOR and not is_installed(frame.f_globals.get("__name__", ""))
 
 
 def _assign(frame: types.FrameType, name: str, value: Any) -> None:
@@ -66,72 +65,96 @@ def _assign(frame: types.FrameType, name: str, value: Any) -> None:
         ctypes.pythonapi.PyFrame_LocalsToFast(ctypes.py_object(frame), ctypes.c_int(0))
 
 
-@dataclasses.dataclass
+def _has_variables(item: Any) -> bool:
+    """The attributes of modules have a keeper of their own."""
+    return type(item) in (types.SimpleNamespace, argparse.Namespace) or (is_of_the_script(item) and not isinstance(item, torch.nn.Module))
+
+
+def _shapes_of(value: Any) -> list[tuple[int, ...]]:
+    """Of what may have a row for each sample of a batch, such as a hidden state."""
+    return [tuple(item.shape) for item in (value if type(value) is tuple else [value]) if is_array(item) and item.ndim]
+
+
 class _Variable:
-    first: Any
-    mark: int | None  # the checksum of the first value, unless that is large
-    has_changed: bool = False
+    """NoData unless its first value is plain data, and small or an array."""
 
-    def can_hold(self, value: Any) -> bool:
-        """False if the script uses the name for something else."""
-        if _is_array(value) and value.ndim > 0:
-            return _is_array(self.first) and value.shape == self.first.shape
-        return _is_number(value) or _is_list_of_numbers(value)
+    def __init__(self, first: Any) -> None:
+        copier = Copier()
+        self._copy = copier.copy(first)
+        self._checksums = [(array, checksum(array)) for array in copier.arrays if elements_of(array) <= _MOST_COMPARED_ELEMENTS]
+        self._first, self._originals = first, Originals(first)
+        self._chunks: dict[Any, Any] = {}
+        self.has_changed = False
 
-    def differs_from(self, value: Any) -> bool:
-        if self.mark is None:
-            return value is not self.first
-        return checksum(value) != self.mark
+    def state(self, value: Any, most_elements: int) -> dict[str, Any] | None:
+        """None while it has not changed."""
+        self.has_changed = (self.has_changed or not are_equal(self._copy, value)
+                            or any(checksum(array) != first for array, first in self._checksums))
+        if not self.has_changed:
+            return None
+        return {"value": Packer(most_elements, self._chunks).copy(value), "ranks": _runtime.size(),
+                "replaced": list(self._originals.replaced()) if value is self._first else None}
 
 
 class Variables:
-    """Those that exist when the loop begins, in the training function and in those that it has called to get a batch."""
+    """Those that exist when the loop begins, in the training function and in those that it has called to get a batch, with the
+    attributes of the script's objects. `covered` are the ids of what is restored in another way, which has so many `elements`."""
 
-    def __init__(self) -> None:
-        self._frames = [frame for frame in frames_of_script() if not is_installed(frame.f_globals.get("__name__", ""))]
+    def __init__(self, covered: Collection[int], elements: int) -> None:
+        self._covered, self._most_elements = covered, 2**22 + 8 * elements
+        self._frames = list(filter(_may_hold_the_loop, frames_of_script()))
         self._variables: dict[str, _Variable] = {}
-        for key, frame, name, value in self._present():
-            if _is_a_time(value) or _may_be_set_by_a_signal(frame, name, value):
-                continue
-            if value is None or _is_number(value) or _is_small(value):
-                self._variables[key] = _Variable(value, checksum(value))
-            elif _is_array(value):
-                self._variables[key] = _Variable(value, None)
+        for key, value, _ in self._places():
+            with contextlib.suppress(NoData):
+                if not _is_a_time(value):
+                    self._variables[key] = _Variable(value)
 
-    def _present(self) -> Iterator[tuple[str, types.FrameType, str, Any]]:
-        """Of the functions that have not returned since."""
-        running = frames_of_script()
+    def _places(self) -> Iterator[Place]:
+        """In the functions that have not returned since."""
+        running, seen = frames_of_script(), set[int]()
         for depth, frame in enumerate(self._frames):
-            for name, value in variables_of(frame).items() if frame in running else ():
-                yield f"{frame.f_code.co_name}:{depth}:{name}", frame, name, value
+            for name, value in sorted(variables_of(frame).items()) if frame in running else ():
+                if not _may_be_set_by_a_signal(frame.f_code, name, value):
+                    yield from self._within((f"{depth} {name}", value, functools.partial(_assign, frame, name)), seen)
+
+    def _within(self, place: Place, seen: set[int]) -> Iterator[Place]:
+        key, value, _ = place
+        if id(value) in self._covered or id(value) in seen:
+            return
+        yield place
+        members = members_of(value)
+        if members and members is not value and key.count(".") < _DEEPEST and _has_variables(value):
+            seen.add(id(value))
+            for name, member in list(members.items()):
+                yield from self._within((f"{key}.{name}", member, functools.partial(members.__setitem__, name)), seen)
 
     def state(self) -> dict[str, Any]:
         """Of those that have changed."""
-        state = {}
-        for key, frame, name, value in self._present():
-            variable = self._variables.get(key)
-            if variable is None or _may_be_set_by_a_signal(frame, name, value) or not variable.can_hold(value):
-                continue
-            if variable.has_changed or variable.differs_from(value):
-                variable.has_changed = True
-                state[key] = {"value": value, "is_new": value is not variable.first}
-        return state
+        states = {}
+        for key, value, _ in self._places():
+            try:
+                if key in self._variables and (state := self._variables[key].state(value, self._most_elements)):
+                    states[key] = state
+            except TooLarge:
+                del self._variables[key]
+                _warn(key, "has grown too large to be saved unasked; unless it is a cache, put it into a dictionary and keep() that")
+            except NoData:  # the script uses the name for something else
+                pass
+        return states
 
-    def load(self, state: dict[str, Any]) -> None:
-        for key, frame, name, present in list(self._present()):
-            if key not in state:
+    def load(self, states: dict[str, Any]) -> None:
+        for key, present, assign in list(self._places()):
+            if key not in states:
                 continue
-            value, is_new = state[key]["value"], state[key]["is_new"]
-            variable = self._variables.setdefault(key, _Variable(present, None))
-            if not variable.can_hold(value):
-                if _runtime.rank() == 0:
-                    _runtime.warn(f"{name} had the shape {tuple(value.shape)} and now has another, so it starts anew")
+            state = states[key]
+            value = unpacked(copied(state["value"]))
+            if state["ranks"] != _runtime.size() and _shapes_of(value) != _shapes_of(present):
+                _warn(key, f"has the shapes {_shapes_of(value)} from {state['ranks']} ranks, which may not fit now, so it starts anew")
                 continue
-            variable.has_changed = True
-            if is_new or type(value) is not type(present) or not (_is_array(value) or type(value) is list):
-                _assign(frame, name, value.clone() if isinstance(value, torch.Tensor) else value)
-            elif isinstance(present, torch.Tensor):
-                with torch.inference_mode(present.is_inference()):
-                    present.detach().copy_(value)
-            else:
-                present[slice(None) if type(present) is list else ...] = value
+            self._variables.setdefault(key, _Variable(None)).has_changed = True
+            assign(value if state["replaced"] is None else filled(present, value, state["replaced"]))
+
+
+def _warn(key: str, text: str) -> None:
+    if _runtime.rank() == 0:
+        _runtime.warn(f"{key.partition(' ')[2]} {text}")

@@ -464,7 +464,39 @@ def own_variables(job):
     return values(model), count, updates, best, mean.item(), same_list, total.item(), by_column.tolist(), decayed.tolist(), list(seen)
 
 
-EXACT = [made_after_keep, own_variables, own_classes, scaler_and_average, communication_hook, *([accelerated] if accelerate else []),
+class Trainer:
+    def __init__(self):
+        self.losses, self.phase, self.best_state = [], "warm-up", None
+        self.counts = types.SimpleNamespace(steps=0, by_epoch=collections.Counter())
+
+
+def own_histories(job):
+    model, optimizer = with_its_optimizer()
+    trainer, best_state, appended, pairs, hidden = Trainer(), None, np.zeros(0), [], None
+    history, recent = {"mean": [], "tensors": [], "rows": []}, collections.deque(maxlen=9)
+    means, confusion = history["mean"], [[0, 0] for _ in range(70)]
+    job.keep(model=model)
+    for x in batches(job):
+        update(model, optimizer, x)
+        loss = model(x).detach().square().mean()
+        hidden = x if hidden is None else hidden + x
+        means += [np.mean([loss.item(), i]) for i in range(30)]  # longer than a chunk
+        history["tensors"] += [loss + i for i in range(30)]
+        history["rows"].append({"step": job.step, "loss": [loss.item()]})
+        confusion[job.step][job.step % 2] += 1
+        recent.append(job.step)
+        pairs.append((job.step, loss.item()))
+        appended = np.append(appended, loss.item())
+        trainer.losses.append(loss.item())
+        trainer.counts.steps += 1
+        trainer.counts.by_epoch[job.epoch] += 1
+        if job.step == 2:
+            best_state = trainer.best_state = copy.deepcopy(model.state_dict())
+            trainer.phase = "main"
+    return repr((best_state, vars(trainer), appended, pairs, hidden, history, recent, confusion))
+
+
+EXACT = [made_after_keep, own_variables, own_histories, own_classes, scaler_and_average, communication_hook, *([accelerated] if accelerate else []),
          loop_with(data=Noisy), loop_with(data=with_workers), loop_with(take=in_groups), loop_with(take=in_groups, kind="fsdp"),
          loop_with(take=in_groups, kind="local"), loop_with(take=list), skips_the_first_batch, optimizer_of_one_step,
          adds_a_hook(lambda step: step >= 3), keeps_an_object, own_averages, own_counters, loop_with(data=Counting),
