@@ -1,5 +1,6 @@
 """Vertex programs with lists, sets, dictionaries and rows. Compiled code must do what the interpreter does."""
 
+import math
 import runpy
 import sys
 import types
@@ -297,6 +298,35 @@ def test_integers_do_not_wrap_in_a_program_without_collections():
     with pytest.warns(UserWarning, match="does not fit 64 bits"):
         assert product(towns()).values.tolist() == [48, 32, 16, 32]
     assert hashed(towns(), compiled=True).values.tolist() == [degree * 0x9E3779B97F4A7C15 % 2**64 >> 60 for degree in (2, 1, 0, 1)]
+
+
+@pytest.mark.parametrize("large", [lambda messages: sum(messages), lambda messages: sum([m for m in messages], 1),
+                                   lambda messages: pow(len(messages), 70), lambda messages: int(len(messages) * 5e18),
+                                   lambda messages: math.floor(len(messages) * 5e18)])
+def test_functions_do_not_wrap(large):
+    @vertex_program(value=int)
+    def last_digits(vertex, messages, context):
+        if context.superstep == 0:
+            vertex.send_to_neighbors(2**62)
+        vertex.value = large(messages) % 1000
+        vertex.vote_to_halt()
+
+    with pytest.warns(UserWarning, match="64 bits"):
+        assert last_digits(superstep.Graph.from_arrays(["a", "b"], ["c", "c"])).to_dict()["c"] == large([2**62] * 2) % 1000
+
+
+@pytest.mark.parametrize("compiled", [True, False])
+def test_a_sum_of_messages_does_not_wrap(compiled):
+    @vertex_program(value=int, combine="sum")
+    def total(vertex, messages, context):
+        if context.superstep == 0:
+            vertex.send_to_neighbors(2**62)
+        for message in messages:
+            vertex.value = message
+        vertex.vote_to_halt()
+
+    with pytest.raises(superstep.InputError, match="does not fit 64 bits"):
+        total(superstep.Graph.from_arrays(["a", "b"], ["c", "c"]), compiled=compiled)
 
 
 def test_numbers_are_not_rounded_to_fit():

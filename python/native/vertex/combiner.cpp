@@ -20,7 +20,13 @@ std::int64_t combined_word(const Combiner& combiner, std::size_t i, std::int64_t
   if (combiner.operation == Combiner::Operation::bit_and) return a & b;
   if (combiner.operation == Combiner::Operation::bit_or) return a | b;
   if (combiner.words[i] == 'd') return std::bit_cast<std::int64_t>(std::bit_cast<double>(a) + std::bit_cast<double>(b));
-  return static_cast<std::int64_t>(static_cast<std::uint64_t>(a) + static_cast<std::uint64_t>(b));
+  std::int64_t sum = 0;
+  if (__builtin_add_overflow(a, b, &sum) && combiner.words[i] == 'q') {
+    combiner.program->failure.guard([] {
+      throw core::InputError("a sum of integer messages does not fit 64 bits; send floats, or np.uint64, which wraps");
+    });
+  }
+  return sum;
 }
 
 } // namespace
@@ -42,9 +48,8 @@ void Combiner::add(void* total, const void* message) const noexcept {
           "vertex.edges instead");
     });
   } else if (interpreted) {
-    program->failure.guard([&] {
-      interpreted({place, bytes()}, {static_cast<const char*>(message), bytes()}).copy(place, bytes());
-    });
+    program->failure.guard(
+        [&] { interpreted({place, bytes()}, {static_cast<const char*>(message), bytes()}).copy(place, bytes()); });
   } else if (is_record && picks()) {
     std::size_t i = 0;
     while (i + 1 < words.size() && word_at(total, i) == word_at(message, i)) ++i;

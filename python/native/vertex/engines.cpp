@@ -37,7 +37,7 @@ struct Host {
     }
     if constexpr (std::is_same_v<M, std::int64_t>) {
       if (picks) return order.key(b) < order.key(a) ? b : a;
-      if (is_inlined) return static_cast<std::int64_t>(static_cast<std::uint64_t>(a) + static_cast<std::uint64_t>(b));
+      if (std::int64_t sum = 0; is_inlined && !__builtin_add_overflow(a, b, &sum)) return sum;
     }
     return combine_by_call(a, b);
   }

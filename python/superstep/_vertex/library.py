@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import operator
 from typing import Any
 
@@ -244,4 +245,23 @@ def require_exact_float(number: int) -> None:
         raise OverflowError("an integer of more than 53 bits shares a variable with floats")
 
 
+@numba.njit
+def _total(numbers: Any, start: int) -> int:
+    for number in numbers:
+        start = _add(start, number)
+    return start
+
+
+def _checked_rounding(function: Any) -> Any:
+    @numba.njit
+    def rounded(number: float) -> int:
+        if not -2.0**63 <= number < 2.0**63:
+            raise OverflowError("a float is no integer of 64 bits")
+        return function(number)  # type: ignore[no-any-return]
+
+    return rounded
+
+
+CHECKED_FUNCTIONS = {(sum, 1): numba.njit(lambda numbers: _total(numbers, 0)), (sum, 2): _total, (pow, 2): _power}  # with so many arguments
+CHECKED_ROUNDINGS = {function: _checked_rounding(function) for function in (int, round, math.floor, math.ceil, math.trunc)}
 CHECKED = {operator.add: _add, operator.sub: _subtract, operator.mul: _multiply, operator.pow: _power, operator.lshift: _shifted}

@@ -14,6 +14,8 @@ from numba.extending import intrinsic, overload
 from .._references import instructions_of
 from .library import (
     CHECKED,
+    CHECKED_FUNCTIONS,
+    CHECKED_ROUNDINGS,
     OF_SEQUENCES,
     ArgumentType,
     is_among,
@@ -202,6 +204,11 @@ def _checked_operation(state: Any, scope: Any, statement: Any) -> list[Any]:
     arithmetic = statement.value.immutable_fn if form == "inplace_binop" else operation if form == "binop" else None
     if arithmetic in list(CHECKED) and state.typemap[statement.target.name] == types.int64:
         return _typed_call(state, scope, CHECKED[arithmetic], operands, statement)
+    if form == "call" and not statement.value.kws and not statement.value.vararg and state.typemap[statement.target.name] == types.int64:
+        if (operation, len(operands)) in list(CHECKED_FUNCTIONS):
+            return _typed_call(state, scope, CHECKED_FUNCTIONS[operation, len(operands)], operands, statement)
+        if operation in list(CHECKED_ROUNDINGS) and given == [types.float64]:
+            return _typed_call(state, scope, CHECKED_ROUNDINGS[operation], operands, statement)
     if operation not in list(WITH_NONE) or types.none in given or not any(isinstance(each, types.Optional) for each in given):
         return [statement]
     if operation in (operator.is_, operator.is_not) and len(set(map(_without_none, given))) > 1:
