@@ -30,7 +30,7 @@ namespace {
 
 /// For an option that specifies something which files in the format `asked_for` do not have; `choice` is true for
 /// formats that have it.
-[[noreturn]] void refuse_choice(std::string_view option, bool pregel::FormatChoices::*choice,
+[[noreturn]] void refuse_choice(std::string_view option, bool pregel::FormatChoices::* choice,
                                 const std::string& asked_for) {
   std::vector<std::string> names;
   for (const std::string& name : pregel::graph_format_names()) {
@@ -64,9 +64,11 @@ std::optional<bool> GraphFileOptions::asked_direction() const {
 
 void add_graph_file_options(OptionTable& add, GraphFileOptions& o) {
   add.group = "Input";
+  std::vector<std::string> readable = pregel::graph_format_names();
+  std::erase(readable, "gexf"); // it stays a choice, for its refusal names the remedy
   add("format", o.format,
       fmt::format("one of {}; auto detects the input's format from the file's name and first bytes",
-                  fmt::join(pregel::graph_format_names(), ", ")),
+                  fmt::join(readable, ", ")),
       {.placeholder = "NAME", .choices = pregel::graph_format_names()});
   add("columns", o.columns,
       "table columns with source, target and weight, by name or by number from 1; A+B joins two columns into one id; a "
