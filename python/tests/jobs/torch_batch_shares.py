@@ -69,13 +69,13 @@ def resumed(name, kind, batches_of, restarts=False):
         job.keep(model=model, optimizer=optimizer)
         if restarts:
             model.module.is_ready = False
-        steps = []
+        steps, first = [], job.step
         for x in batches_of(job):
             optimizer.zero_grad()
             model(x).mean().backward()
             optimizer.step()
             steps.append(job.step)
-        assert steps == [2 * EPOCHS - 2, 2 * EPOCHS - 1]
+        assert (first, steps) == (2 * EPOCHS - 2, list(range(2 * EPOCHS)))
         return model.module
 
     module = Job(name, resume=True).run(train)
