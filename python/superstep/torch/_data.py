@@ -1,22 +1,26 @@
-"""Plain data: numbers, texts and arrays, and Python's containers of these. Functions are local."""
+"""Plain data: numbers, texts and arrays, and Python's containers of these, as a checkpoint stores them. Functions are local."""
 
 from __future__ import annotations
 
 import collections
 import copy
 import io
+from collections.abc import Container, Sequence
 from typing import Any
 
 import numpy as np
 import torch
 
+from .._runtime import InputError
+from ._copies import is_installed, is_of_the_script
 from ._values import plain, restored
 
 _SCALARS = (type(None), bool, int, float, str)
 _FACTORIES = (list, dict, set, int, float)
 _MOST_ITEMS = 2**14  # that are visited in every step
 _CHUNK = 64  # items
-_CHUNKS = "superstep: chunks of a list"
+_DEEPEST = 32  # objects may refer to each other
+_CHUNKS, _OBJECT, _MODULE = "superstep: chunks of a list", "superstep: object", "superstep: module"
 
 
 class NoData(Exception):
@@ -75,6 +79,12 @@ class Copier:
             for key, item in value.items():
                 result[self.copy(key)] = self.copy(item, (*path, key))
             return result
+        return self._copy_other(value, path)
+
+    def _copy_other(self, value: Any, path: tuple[Any, ...]) -> Any:
+        """The factory of a variable's own defaultdict need not be stored."""
+        if type(value) is collections.defaultdict and not path:
+            return self.copy(dict(value))
         raise NoData
 
     def _copy_list(self, items: list[Any], path: tuple[Any, ...]) -> Any:
@@ -82,11 +92,24 @@ class Copier:
 
 
 class Packer(Copier):
-    """Stores a long list in chunks of bytes, which `known` keeps between steps. A step then converts only what it has appended."""
+    """Stores a long list in chunks of bytes, which `known` keeps between steps. A step then converts only what it has appended.
 
-    def __init__(self, most_elements: float, known: dict[tuple[Any, ...], tuple[list[Any], torch.Tensor]]) -> None:
+    It also stores modules and the script's objects, unless their ids are among those that are `older` than the loop.
+    """
+
+    def __init__(self, most_elements: float, known: dict[tuple[Any, ...], tuple[list[Any], torch.Tensor]], older: Container[int]) -> None:
         super().__init__(most_elements)
-        self._known = known
+        self._known, self._older = known, older
+
+    def _copy_other(self, value: Any, path: tuple[Any, ...]) -> Any:
+        if id(value) in self._older or len(path) > _DEEPEST or not is_of_the_script(value) or not hasattr(value, "__dict__"):
+            return super()._copy_other(value, path)
+        if isinstance(value, torch.nn.Module):
+            return {_MODULE: _name_of(type(value)), "state": self.copy(value.state_dict(), (*path, _MODULE)),
+                    "modes": [part.training for part in value.modules()]}
+        if type(value).__new__ is not object.__new__:  # such as an enumerator
+            raise NoData
+        return {_OBJECT: _name_of(type(value)), "members": self.copy(vars(value), (*path, _OBJECT))}
 
     def _copy_list(self, items: list[Any], path: tuple[Any, ...]) -> Any:
         if len(items) <= _CHUNK:
@@ -97,7 +120,10 @@ class Packer(Copier):
         if path in self._known and are_equal(self._known[path][0], items):
             return self._known[path][1]
         copier = Copier()
-        copied = copier.copy(items)
+        try:
+            copied = copier.copy(items)
+        except NoData:
+            return super()._copy_list(items, path)
         if len(items) < _CHUNK or any(array.ndim for array in copier.arrays):  # these may still change
             return super()._copy_list(items, path)
         file = io.BytesIO()
@@ -106,13 +132,48 @@ class Packer(Copier):
         return self._known[path][1]
 
 
-def unpacked(value: Any) -> Any:
-    """The reverse of a Packer, in place."""
-    if isinstance(value, dict) and _CHUNKS in value:
-        chunks = [restored(torch.load(io.BytesIO(chunk.numpy().tobytes()), weights_only=True)) if is_array(chunk) else unpacked(chunk)
-                  for chunk in value[_CHUNKS].values()]
-        return [item for chunk in chunks for item in chunk]
+def _name_of(kind: type) -> str:
+    return f"{kind.__module__}.{kind.__qualname__}"
+
+
+def _object_of(name: str, members: dict[str, Any]) -> Any:
+    """Of the newest class of this name, which may be local to a function. None of its code runs."""
+    classes: list[type] = [object]
+    for kind in classes:
+        classes += type.__subclasses__(kind)
+    for kind in reversed(classes):
+        if _name_of(kind) == name and not is_installed(kind.__module__):
+            made: Any = object.__new__(kind)
+            vars(made).update(members)
+            return made
+    raise InputError(f"the loop had made a {name}, and the resumed script has no such class")
+
+
+def _module_of(name: str, state: dict[str, Any], modes: list[bool], modules: Sequence[torch.nn.Module]) -> torch.nn.Module:
+    def shapes(tensors: dict[str, Any]) -> dict[str, Any]:
+        return {key: getattr(tensor, "shape", None) for key, tensor in tensors.items()}
+
+    for module in modules:
+        if _name_of(type(module)) == name and shapes(module.state_dict()) == shapes(state):
+            made = copy.deepcopy(module)
+            made.load_state_dict(state)
+            for part, mode in zip(made.modules(), modes):
+                part.training = mode
+            return made
+    raise InputError(f"the loop had made a {name} that is like no kept module, so it cannot be restored; make it before the loop")
+
+
+def unpacked(value: Any, modules: Sequence[torch.nn.Module]) -> Any:
+    """The reverse of a Packer, in place. A module becomes a copy of one of `modules`."""
     if isinstance(value, (dict, list, collections.deque)):
         for key, item in list(value.items() if isinstance(value, dict) else enumerate(value)):
-            value[key] = unpacked(item)
-    return tuple(map(unpacked, value)) if type(value) is tuple else value
+            value[key] = unpacked(item, modules)
+    if isinstance(value, dict) and _CHUNKS in value:
+        chunks = [restored(torch.load(io.BytesIO(chunk.numpy().tobytes()), weights_only=True)) if is_array(chunk) else chunk
+                  for chunk in value[_CHUNKS].values()]
+        return [item for chunk in chunks for item in chunk]
+    if isinstance(value, dict) and _OBJECT in value:
+        return _object_of(value[_OBJECT], value["members"])
+    if isinstance(value, dict) and _MODULE in value:
+        return _module_of(value[_MODULE], value["state"], value["modes"], modules)
+    return tuple(unpacked(item, modules) for item in value) if type(value) is tuple else value

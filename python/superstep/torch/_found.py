@@ -117,7 +117,8 @@ class Found:
         """When the loop begins. `shapes` are those of the kept tensors."""
         self._name_of = name_of
         self._covered = {id(each) for item in self._given for each in (item, *self._kept_with(item))}
-        self._covered |= {id(part) for item in self._given if isinstance(item, torch.nn.Module) for part in item.modules()}
+        modules = [part for item in self._given if isinstance(item, torch.nn.Module) for part in item.modules()]
+        self._covered |= set(map(id, modules))
         named = self._forgotten()
         if named:  # some may be garbage of an earlier attempt
             named, self.optimizers = [], []
@@ -138,7 +139,7 @@ class Found:
         self.keepers.update((name, keeper) for name, keeper in of_data.items() if keeper in self.of_data)
         covered = self._covered | {id(item) for _, item in named} | {id(keeper.item) for keeper in self.of_data}
         self._copies = Copies(covered, set(shapes), name_of)
-        self._variables = Variables(covered, sum(shape.numel() for shape in shapes))
+        self._variables = Variables(covered, sum(shape.numel() for shape in shapes), modules)
         self._hooks.callback(register_optimizer_step_pre_hook(self._note_update).remove)
 
     def _forbid_changes(self, keeper: KeptObject, name: str, reason: str) -> None:

@@ -7,6 +7,7 @@ value that it has at that place in an undisturbed run.
 from __future__ import annotations
 
 import argparse
+import collections
 import contextlib
 import ctypes
 import functools
@@ -14,7 +15,7 @@ import inspect
 import sys
 import time
 import types
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Sequence
 from typing import Any
 
 import torch
@@ -35,6 +36,7 @@ from ._in_place import Originals, filled, members_of
 from ._values import checksum, copied
 
 _MOST_COMPARED_ELEMENTS = 4096  # of an array, in every step
+_MOST_SEARCHED_ITEMS = 64  # of a container of objects
 _DEEPEST = 3  # objects between a variable and an attribute
 _CLOCKS = [(clock, clock()) for clock in (time.time, time.monotonic)]
 Place = tuple[str, Any, Callable[[Any], None]]  # its name, its value, and what assigns another
@@ -86,25 +88,29 @@ class _Variable:
         self._chunks: dict[Any, Any] = {}
         self.has_changed = False
 
-    def state(self, value: Any, most_elements: int) -> dict[str, Any] | None:
+    def state(self, value: Any, most_elements: int, older: Collection[int]) -> dict[str, Any] | None:
         """None while it has not changed."""
         self.has_changed = (self.has_changed or not are_equal(self._copy, value)
                             or any(checksum(array) != first for array, first in self._checksums))
         if not self.has_changed:
             return None
-        return {"value": Packer(most_elements, self._chunks).copy(value), "ranks": _runtime.size(),
+        return {"value": Packer(most_elements, self._chunks, older).copy(value), "ranks": _runtime.size(),
                 "replaced": list(self._originals.replaced()) if value is self._first else None}
 
 
 class Variables:
     """Those that exist when the loop begins, in the training function and in those that it has called to get a batch, with the
-    attributes of the script's objects. `covered` are the ids of what is restored in another way, which has so many `elements`."""
+    attributes of the script's objects. `covered` are the ids of what is restored in another way, which has so many `elements`
+    and includes `modules`."""
 
-    def __init__(self, covered: Collection[int], elements: int) -> None:
-        self._covered, self._most_elements = covered, 2**22 + 8 * elements
+    def __init__(self, covered: Collection[int], elements: int, modules: Sequence[torch.nn.Module]) -> None:
+        self._covered, self._most_elements, self._modules = covered, 2**22 + 8 * elements, modules
+        self._older: dict[int, Any] = dict.fromkeys(covered)  # it holds the others, so that their ids stay theirs
         self._frames = list(filter(_may_hold_the_loop, frames_of_script()))
         self._variables: dict[str, _Variable] = {}
         for key, value, _ in self._places():
+            if is_of_the_script(value):
+                self._older[id(value)] = value
             with contextlib.suppress(NoData):
                 if not _is_a_time(value):
                     self._variables[key] = _Variable(value)
@@ -122,6 +128,10 @@ class Variables:
         if id(value) in self._covered or id(value) in seen:
             return
         yield place
+        if type(value) in (dict, list) and len(value) <= _MOST_SEARCHED_ITEMS:
+            for name, item in list(value.items() if type(value) is dict else enumerate(value)):
+                if _has_variables(item):
+                    yield from self._within((f"{key}[{name!r}]", item, functools.partial(value.__setitem__, name)), seen)
         members = members_of(value)
         if members and members is not value and key.count(".") < _DEEPEST and _has_variables(value):
             seen.add(id(value))
@@ -133,7 +143,7 @@ class Variables:
         states = {}
         for key, value, _ in self._places():
             try:
-                if key in self._variables and (state := self._variables[key].state(value, self._most_elements)):
+                if key in self._variables and (state := self._variables[key].state(value, self._most_elements, self._older)):
                     states[key] = state
             except TooLarge:
                 del self._variables[key]
@@ -147,7 +157,9 @@ class Variables:
             if key not in states:
                 continue
             state = states[key]
-            value = unpacked(copied(state["value"]))
+            value = unpacked(copied(state["value"]), self._modules)
+            if type(present) is collections.defaultdict and type(value) is dict:
+                value = collections.defaultdict(present.default_factory, value)
             if state["ranks"] != _runtime.size() and _shapes_of(value) != _shapes_of(present):
                 _warn(key, f"has the shapes {_shapes_of(value)} from {state['ranks']} ranks, which may not fit now, so it starts anew")
                 continue

@@ -496,7 +496,29 @@ def own_histories(job):
     return repr((best_state, vars(trainer), appended, pairs, hidden, history, recent, confusion))
 
 
-EXACT = [made_after_keep, own_variables, own_histories, own_classes, scaler_and_average, communication_hook, *([accelerated] if accelerate else []),
+def objects_of_the_loop(job):
+    class Meter:
+        def __init__(self):
+            self.window = collections.deque(maxlen=20)
+
+    model, optimizer = with_its_optimizer()
+    best_model, trainer, records, meters = None, Trainer(), [], collections.defaultdict(Meter)
+    earlier = {"steps": Meter()}
+    job.keep(model=model)
+    for x in batches(job):
+        update(model, optimizer, x)
+        meters[f"part {job.step % 8}"].window.append(job.step)
+        earlier["steps"].window.append(job.step)
+        records.append(Meter())
+        records[-1].window.append(job.step)
+        if job.step == 2:
+            best_model = copy.deepcopy(model.module).eval()
+            trainer.best_state = [copy.deepcopy(model.module)]
+    return (values(best_model, *trainer.best_state), best_model.training, [each.window for each in records],
+            {name: meter.window for name, meter in meters.items()}, earlier["steps"].window)
+
+
+EXACT = [made_after_keep, own_variables, own_histories, objects_of_the_loop, own_classes, scaler_and_average, communication_hook, *([accelerated] if accelerate else []),
          loop_with(data=Noisy), loop_with(data=with_workers), loop_with(take=in_groups), loop_with(take=in_groups, kind="fsdp"),
          loop_with(take=in_groups, kind="local"), loop_with(take=list), skips_the_first_batch, optimizer_of_one_step,
          adds_a_hook(lambda step: step >= 3), keeps_an_object, own_averages, own_counters, loop_with(data=Counting),
