@@ -315,6 +315,18 @@ def test_functions_do_not_wrap(large):
         assert last_digits(superstep.Graph.from_arrays(["a", "b"], ["c", "c"])).to_dict()["c"] == large([2**62] * 2) % 1000
 
 
+def test_an_unsigned_number_does_not_turn_negative():
+    @vertex_program(value=int, message=np.uint64)
+    def remainder(vertex, messages, context):
+        if context.superstep == 0:
+            vertex.send_to_neighbors(np.uint64(2**62 + 777))
+        vertex.value = int(sum(messages) % 1000003)
+        vertex.vote_to_halt()
+
+    with pytest.warns(UserWarning, match="meets a signed one"):
+        assert remainder(Graph.from_arrays(["a", "b"], ["c", "c"])).to_dict()["c"] == (2**63 + 2 * 777) % 1000003
+
+
 @pytest.mark.parametrize("compiled", [True, False])
 def test_a_sum_of_messages_does_not_wrap(compiled):
     @vertex_program(value=int, combine="sum")

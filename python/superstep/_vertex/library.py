@@ -246,6 +246,12 @@ def require_exact_float(number: int) -> None:
 
 
 @numba.njit
+def require_signed(number: Any) -> None:
+    if number > np.uint64(2**63 - 1):
+        raise OverflowError("an unsigned integer of 64 bits meets a signed one")
+
+
+@numba.njit
 def _total(numbers: Any, start: int) -> int:
     for number in numbers:
         start = _add(start, number)

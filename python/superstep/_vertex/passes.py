@@ -22,6 +22,7 @@ from .library import (
     is_list_argument,
     is_used_as_list,
     require_exact_float,
+    require_signed,
 )
 from .lowering import emitted
 from .members import assignment_of
@@ -240,6 +241,18 @@ def _checked_for_floats(state: Any, names: set[str], scope: Any, statement: Any)
     return [statement, *_typed_call(state, scope, require_exact_float, [statement.target], check)]
 
 
+def _checked_for_sign(state: Any, scope: Any, statement: Any) -> list[Any]:
+    """Numba takes an unsigned operand for a signed one if the other is signed."""
+    is_binary = isinstance(statement, ir.Assign) and getattr(statement.value, "op", None) in ("binop", "inplace_binop")
+    steps = []
+    for operand in _operation_in(state, statement)[1] if is_binary and state.typemap[statement.target.name] == types.int64 else ():
+        if state.typemap[operand.name] == types.uint64:
+            check = ir.Assign(operand, scope.redefine("$checked", statement.loc), statement.loc)
+            state.typemap[check.target.name] = types.none
+            steps += _typed_call(state, scope, require_signed, [operand], check)
+    return [*steps, statement]
+
+
 @compiler_machinery.register_pass(mutates_CFG=False, analysis_only=False)
 class AfterTyping(compiler_machinery.FunctionPass):
     _name = "superstep_after_typing"
@@ -249,5 +262,6 @@ class AfterTyping(compiler_machinery.FunctionPass):
 
     def run_pass(self, state: Any) -> bool:
         rewrite(state.func_ir, functools.partial(_checked_for_floats, state, _integers_among_floats(state)))
+        rewrite(state.func_ir, functools.partial(_checked_for_sign, state))
         rewrite(state.func_ir, functools.partial(_checked_operation, state))
         return True
