@@ -30,7 +30,7 @@ namespace {
 
 /// For an option that specifies something which files in the format `asked_for` do not have; `choice` is true for
 /// formats that have it.
-[[noreturn]] void refuse_choice(std::string_view option, bool pregel::FormatChoices::* choice,
+[[noreturn]] void refuse_choice(std::string_view option, bool pregel::FormatChoices::*choice,
                                 const std::string& asked_for) {
   std::vector<std::string> names;
   for (const std::string& name : pregel::graph_format_names()) {

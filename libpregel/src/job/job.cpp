@@ -176,7 +176,8 @@ Placement Job::placement() {
 }
 
 std::optional<LoadedGraph> Job::stored_graph(const GraphNeeds& needs, const GraphSource& source) {
-  return stored_graph(0, [&](const auto&) { return needs; }, source);
+  return stored_graph(
+      0, [&](const auto&) { return needs; }, source);
 }
 
 std::optional<LoadedGraph> Job::stored_graph(std::size_t step, const NeedsOfSteps& needs, const GraphSource& source,

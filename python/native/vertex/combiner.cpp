@@ -48,8 +48,9 @@ void Combiner::add(void* total, const void* message) const noexcept {
           "vertex.edges instead");
     });
   } else if (interpreted) {
-    program->failure.guard(
-        [&] { interpreted({place, bytes()}, {static_cast<const char*>(message), bytes()}).copy(place, bytes()); });
+    program->failure.guard([&] {
+      interpreted({place, bytes()}, {static_cast<const char*>(message), bytes()}).copy(place, bytes());
+    });
   } else if (is_record && picks()) {
     std::size_t i = 0;
     while (i + 1 < words.size() && word_at(total, i) == word_at(message, i)) ++i;
