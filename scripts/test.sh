@@ -13,7 +13,7 @@
 #   scripts/test.sh --preset asan        another preset of CMakePresets.json
 #   scripts/test.sh --preset conda       with conda-forge's compiler and libraries, beside the build with the system's
 #
-# After the quickstart, the first takes about 10 minutes on two cores (docs/reference/building.md). Whole jobs that lose
+# After the quickstart, the first takes about 15 minutes on two slow cores (docs/reference/building.md). Whole jobs that lose
 # ranks under an MPI that survives it are scripts/drills/smoke.sh. scripts/test_all.sh runs everything.
 #
 # Prints a line a test, the whole output of those that fail, ctest's summary and the slowest tests. Exit code 0 only if all passed.
