@@ -16,7 +16,7 @@ foreach(library core collectives tables pregel ps learn)
     install(DIRECTORY lib${library}/include/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT headers FILES_MATCHING PATTERN "*.hpp")
   endif()
 endforeach()
-list(APPEND superstep_exported superstep_program)
+list(APPEND superstep_exported superstep_pregel_api superstep_program)
 list(APPEND SUPERSTEP_INSTALLED_LIBRARIES program)
 install(DIRECTORY drivers/pregel/include/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT headers FILES_MATCHING PATTERN "*.hpp")
 install(TARGETS ${superstep_exported} EXPORT SuperstepTargets
@@ -25,8 +25,7 @@ install(EXPORT SuperstepTargets NAMESPACE Superstep:: DESTINATION ${superstep_pa
 
 # All that is installed, without tests and benchmarks: `cmake --build DIRECTORY --target programs` before `cmake --install`.
 add_custom_target(programs)
-list(TRANSFORM SUPERSTEP_INSTALLED_LIBRARIES PREPEND superstep_ OUTPUT_VARIABLE superstep_installed_targets)
-add_dependencies(programs ${superstep_installed_targets})
+add_dependencies(programs ${superstep_exported})
 if(TARGET superstep_allreduce)
   add_dependencies(programs superstep_allreduce)
   install(TARGETS superstep_allreduce LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR})

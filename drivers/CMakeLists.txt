@@ -13,12 +13,14 @@ add_library(superstep_program STATIC ${pregel_parts})
 foreach(part command_line parser job_checks graph_files graph_jobs monitor)
   target_sources(superstep_program PRIVATE $<TARGET_OBJECTS:superstep_${part}>)
 endforeach()
-add_library(Superstep::program ALIAS superstep_program)
+add_library(superstep_program_for_users INTERFACE)
+target_link_libraries(superstep_program_for_users INTERFACE superstep_program Superstep::pregel)
+add_library(Superstep::program ALIAS superstep_program_for_users)
 set_target_properties(superstep_program PROPERTIES EXPORT_NAME program)
 target_include_directories(superstep_program
   PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/pregel/include> $<INSTALL_INTERFACE:include>
   PRIVATE common ${CMAKE_SOURCE_DIR}/libjobs/src ${CMAKE_SOURCE_DIR}/libmonitor/include)
-target_link_libraries(superstep_program PUBLIC superstep_pregel
+target_link_libraries(superstep_program PUBLIC superstep_pregel $<INSTALL_INTERFACE:Superstep::pregel>
   PRIVATE Superstep::httplib $<BUILD_INTERFACE:superstep_warnings>
     $<BUILD_INTERFACE:superstep_cold_code>)
 

@@ -1,10 +1,18 @@
 file(GLOB_RECURSE superstep_pregel_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/*.cpp)
+# What only users' programs and the Python package call is a library of its own, so that the program pregel builds without it.
+set(api_pattern "src/(job/pipeline/|job/try_program|columns/arrow_stream|algorithms/functions|engine/part/priority_program)")
+set(api_sources ${superstep_pregel_sources})
+list(FILTER api_sources INCLUDE REGEX ${api_pattern})
+list(FILTER superstep_pregel_sources EXCLUDE REGEX ${api_pattern})
 add_library(superstep_pregel STATIC ${superstep_pregel_sources})
-# Users get libcollectives with it. The library itself needs only the routed exchange, so the program pregel builds without the rest.
-add_library(superstep_pregel_for_users INTERFACE)
-target_link_libraries(superstep_pregel_for_users INTERFACE superstep_pregel superstep_collectives)
-add_library(Superstep::pregel ALIAS superstep_pregel_for_users)
-set_target_properties(superstep_pregel PROPERTIES EXPORT_NAME pregel)
+add_library(superstep_pregel_api STATIC ${api_sources})
+add_library(Superstep::pregel ALIAS superstep_pregel_api)
+set_target_properties(superstep_pregel PROPERTIES EXPORT_NAME engine)
+set_target_properties(superstep_pregel_api PROPERTIES EXPORT_NAME pregel)
+target_link_libraries(superstep_pregel_api PUBLIC superstep_pregel superstep_collectives PRIVATE $<BUILD_INTERFACE:superstep_warnings>)
+superstep_unity(superstep_pregel_api
+  COLD "pipeline/(pipeline|step_runner|stored_step|conditions|vertex_table)" arrow_stream try_program algorithms/functions GROUPS src/)
+
 target_include_directories(superstep_pregel PUBLIC
   $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/src> $<INSTALL_INTERFACE:include>)
 target_link_libraries(superstep_pregel
@@ -32,10 +40,10 @@ superstep_unity(superstep_pregel EXCEPT ${alone}
     values/listed_vertices
     "async/(async_options|phases|snapshots|model/)" "program/(features|options)"
     stored/stored_ partition/description exchange/network generator_spec
-    services/rank_times "prepare/(graph_source|weights)" "pipeline/(pipeline|step_runner|stored_step|conditions|vertex_table)" columns/arrow_stream
+    services/rank_times "prepare/(graph_source|weights)"
     builder/graph_plan builder/methods program/column_sources
   # These include the engine's rank_run.hpp or worker_state.hpp.
-  COLD_APART algorithms/functions async/model/experiment engine/superstep_loop services/traced_run incremental/follow "job/(migrations|try_program)" part/part_state
+  COLD_APART async/model/experiment engine/superstep_loop services/traced_run incremental/follow job/migrations part/part_state
   # Each further unit costs about 7 s for headers and for templates that the others have too.
-  GROUPS "/(engine|incremental)/" "/(keys|columns|pipeline)/" "/(builder|graph|exchange|stored|prepare)/" /io/
+  GROUPS "/(engine|incremental)/" "/(builder|partition|input|exchange|stored|prepare)/" "/(io|graph|columns)/"
     "/(centrality|similarity|biconnected|communities|forests|strong_components|triangles|trusses|walks)/" algorithms/)
