@@ -11,8 +11,11 @@
 namespace pregel {
 namespace {
 
+/// A high word is a sum divided by 2^40 and rounded down. That suffices for 2^23 roundings and for sums up to 2^103.
+constexpr int kLowBits = 40;
+
 /// An infinite sum is right where infinity was fed; else it is larger than the largest double, and must not be taken
-/// for one it for a result. `words` are those of an exact sum, with the counts of special values at their end. All
+/// for a result. `words` are those of an exact sum, with the counts of special values at their end. All
 /// ranks see the same.
 void require_infinite_addends(const std::string& name, std::span<const std::int64_t> words) {
   const auto specials = words.subspan(core::ExactSum::kLimbs, core::ExactSum::kSpecials);
@@ -41,7 +44,9 @@ AggregatorBoard::AggregatorBoard(std::vector<AggregatorRegistry::Declaration> de
       reduced_(declarations_.size()) {
   for (const auto& d : declarations_) {
     ++sum_words_; // how often it was fed
-    if (d.custom) custom_.push_back(static_cast<std::size_t>(&d - declarations_.data()));
+    const auto index = static_cast<std::size_t>(&d - declarations_.data());
+    if (d.custom) custom_.push_back(index);
+    if (is_summed(d) && d.type == AggregatorRegistry::Type::signed_integer) signed_sums_.push_back({index, sum_words_});
     if (is_exact(d))
       sum_words_ += core::ExactSum::kWords;
     else
@@ -49,8 +54,9 @@ AggregatorBoard::AggregatorBoard(std::vector<AggregatorRegistry::Declaration> de
   }
 }
 
-void AggregatorBoard::pack(std::span<std::int64_t> sums, std::span<std::int64_t> maxima) {
-  std::size_t s = 0, m = 0;
+void AggregatorBoard::pack(std::span<std::int64_t> sums, std::span<std::int64_t> maxima,
+                           std::span<std::int64_t> highs) {
+  std::size_t s = 0, m = 0, h = 0;
   for (std::size_t i = 0; i < declarations_.size(); ++i) {
     Accumulator total;
     total.integer_ = is_summed(declarations_[i]) ? 0 : std::numeric_limits<std::int64_t>::min();
@@ -62,7 +68,8 @@ void AggregatorBoard::pack(std::span<std::int64_t> sums, std::span<std::int64_t>
         total.exact_.merge(mine.exact_);
         mine.exact_.clear();
       } else if (is_summed(declarations_[i])) {
-        (void)__builtin_add_overflow(total.integer_, mine.integer_, &total.integer_); // unsigned sums pass 2^63
+        total.add(mine.integer_);
+        total.carries_ += std::exchange(mine.carries_, 0);
       } else {
         total.integer_ = std::max(total.integer_, mine.integer_);
       }
@@ -75,10 +82,29 @@ void AggregatorBoard::pack(std::span<std::int64_t> sums, std::span<std::int64_t>
       s += core::ExactSum::kWords;
     } else if (is_summed(declarations_[i])) {
       sums[s++] = total.integer_;
+      if (declarations_[i].type == AggregatorRegistry::Type::signed_integer)
+        highs[h++] = (total.carries_ << (64 - kLowBits)) + (total.integer_ >> kLowBits);
     } else {
       maxima[m++] = total.integer_;
     }
   }
+}
+
+void AggregatorBoard::require_fitting_sums(std::span<const std::int64_t> sums,
+                                           std::span<const std::int64_t> highs) const {
+  for (std::size_t h = 0; h < signed_sums_.size(); ++h) {
+    // Each rounding has lost less than 1, and each wrap makes a difference of 2^24.
+    const std::int64_t difference = (sums[signed_sums_[h].word] >> kLowBits) - highs[h];
+    if (difference >= 0 && difference < std::int64_t{1} << (63 - kLowBits)) continue;
+    throw_on_all_ranks(GraphError("the sum of the aggregator `" + declarations_[signed_sums_[h].aggregator].name +
+                                  "` does not fit a 64-bit integer: sum floating-point numbers instead"));
+  }
+}
+
+std::vector<std::int64_t> AggregatorBoard::highs_of(std::span<const std::int64_t> sums) const {
+  std::vector<std::int64_t> highs;
+  for (const SignedSum& sum : signed_sums_) highs.push_back(sums[sum.word] >> kLowBits);
+  return highs;
 }
 
 void AggregatorBoard::unpack(std::span<const std::int64_t> sums, std::span<const std::int64_t> maxima) {

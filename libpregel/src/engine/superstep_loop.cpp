@@ -205,22 +205,27 @@ void SuperstepLoop::synchronise(const SuperstepCounts& mine) {
   begin_phase(Phase::barrier);
   await_early_messages();
   const std::span<std::int64_t> sums(sums_), maxima(maxima_);
-  board_.pack(sums.subspan(kControlWords), maxima.first(board_.max_words()));
+  std::vector<std::int64_t> highs(board_.high_words());
+  board_.pack(sums.subspan(kControlWords), maxima.first(board_.max_words()), highs);
   if (waiting_vertices_ != nullptr) {
     const std::optional<std::uint64_t> bucket = waiting_vertices_->lowest_bucket();
     maxima.last(kWaitWords)[kLowestBucket] = bucket ? -static_cast<std::int64_t>(*bucket) : kNoBucket;
     maxima.last(kWaitWords)[kAnyForSuperstep] = waiting_vertices_->any_for_superstep() ? 1 : 0;
   }
-  reduce_words();
+  reduce_words(highs);
   if (sums_[kFailed] != 0) core::agree_on_failure(*graph_.comm, failure_);
-  if (replaying()) take_logged_words();
+  if (replaying())
+    take_logged_words();
+  else
+    board_.require_fitting_sums(std::span(sums_).subspan(kControlWords), highs);
   take_reduced_words();
   if (!replaying()) board_.reduce_custom(*graph_.comm);
   row_.wait_seconds += end_phase(Phase::barrier);
 }
 
-/// The last three sums are no part of the state that checkpoints and logs keep.
-void SuperstepLoop::reduce_words() {
+/// The high words and the last three sums are no part of the state that checkpoints and logs keep.
+void SuperstepLoop::reduce_words(std::span<std::int64_t> highs) {
+  sums_.append_range(highs);
   for (const std::uint64_t count : {edge_messages_.in_rows, edge_messages_.in_slots, repeated_messages_})
     sums_.push_back(static_cast<std::int64_t>(count));
   if (rank_times_)
@@ -231,6 +236,8 @@ void SuperstepLoop::reduce_words() {
     *count = static_cast<std::uint64_t>(sums_.back());
     sums_.pop_back();
   }
+  std::ranges::copy(std::span(sums_).last(highs.size()), highs.begin());
+  sums_.resize(sums_.size() - highs.size());
   ++report_.rounds;
 }
 

@@ -19,10 +19,12 @@ constexpr int kThreads = 3;
 
 /// What the loop does with a board at a barrier.
 void reduce(AggregatorBoard& board) {
-  std::vector<std::int64_t> sums(board.sum_words()), maxima(board.max_words());
-  board.pack(sums, maxima);
+  std::vector<std::int64_t> sums(board.sum_words()), maxima(board.max_words()), highs(board.high_words());
+  board.pack(sums, maxima, highs);
+  core::all_reduce(world(), std::span<std::int64_t>(highs), core::Reduce::sum);
   core::all_reduce(world(), std::span<std::int64_t>(sums), core::Reduce::sum);
   core::all_reduce(world(), std::span<std::int64_t>(maxima), core::Reduce::max);
+  board.require_fitting_sums(sums, highs);
   board.unpack(sums, maxima);
 }
 
@@ -115,6 +117,23 @@ TEST(Aggregators, IntegerSumsAndCounts) {
   EXPECT_EQ(aggregate(registry, unsigned_sum, {1ULL << 63U, 1, 2, 3}), (1ULL << 63U) + 6);
   EXPECT_EQ(aggregate(registry, count, {1, 1, 1, 10}), 13U);
   EXPECT_EQ(aggregate(registry, sum, {0}), 0) << "fed with zero is not absent";
+}
+
+TEST(Aggregators, ASignedSumIsExactOrRefused) {
+  constexpr std::int64_t kMost = std::numeric_limits<std::int64_t>::max(), kLeast = -kMost - 1;
+  AggregatorRegistry registry;
+  (void)registry.sum<double>("before");
+  const auto sum = registry.sum<std::int64_t>("sum");
+  std::vector<std::int64_t> up_and_down(50, kMost);
+  up_and_down.resize(100, -kMost);
+  for (const std::int64_t total : {kLeast, std::int64_t{-1}, std::int64_t{0}, kMost}) {
+    up_and_down.push_back(total);
+    EXPECT_EQ(aggregate(registry, sum, up_and_down), total);
+    up_and_down.pop_back();
+  }
+  EXPECT_THROW((void)aggregate(registry, sum, {kMost, 1}), GraphError);
+  EXPECT_THROW((void)aggregate(registry, sum, {kLeast, -1}), GraphError);
+  EXPECT_THROW((void)aggregate(registry, sum, std::vector<std::int64_t>(64, kLeast)), GraphError) << "it wraps to 0";
 }
 
 /// The exact sum, rounded once; any order of additions in doubles would give something else.

@@ -87,7 +87,7 @@ class AggregatorRegistry {
     std::shared_ptr<const detail::CustomReduction> custom{}; ///< if set, it is a count of what is fed to this
   };
 
-  /// Sum of what is fed; exact, and of doubles rounded once.
+  /// Sum of what is fed; exact, and of doubles rounded once. GraphError if it does not fit, unless `T` is unsigned.
   template <Aggregatable T>
   [[nodiscard]] SumAggregator<T> sum(std::string_view name) {
     return declare<T, AggregateKind::sum>(name);
@@ -202,6 +202,8 @@ class Accumulator {
     ++fed_;
     if constexpr (Kind == AggregateKind::sum && std::same_as<T, double>)
       exact_.add(x);
+    else if constexpr (Kind == AggregateKind::sum && std::same_as<T, std::int64_t>)
+      add(x);
     else if constexpr (Kind == AggregateKind::sum || Kind == AggregateKind::count)
       integer_ = static_cast<std::int64_t>(static_cast<std::uint64_t>(integer_) + static_cast<std::uint64_t>(x));
     else if constexpr (Kind == AggregateKind::max || Kind == AggregateKind::logical_or)
@@ -226,9 +228,13 @@ class Accumulator {
  private:
   friend class AggregatorBoard;
   void raise(std::int64_t x) noexcept { integer_ = fed_ == 1 || x > integer_ ? x : integer_; }
+  void add(std::int64_t x) noexcept {
+    if (__builtin_add_overflow(integer_, x, &integer_)) carries_ += x < 0 ? -1 : 1;
+  }
 
   std::uint64_t fed_ = 0;
   std::int64_t integer_ = 0;
+  std::int64_t carries_ = 0; // a signed sum is integer_ + 2^64 carries_
   double rounded_ = 0;
   core::ExactSum exact_;
   std::shared_ptr<void> custom_;
@@ -252,8 +258,14 @@ class AggregatorBoard {
   [[nodiscard]] std::size_t sum_words() const noexcept { return sum_words_; }
   /// See sum_words().
   [[nodiscard]] std::size_t max_words() const noexcept { return max_words_; }
+  /// Further words to be summed, one for each signed sum. They tell whether it has wrapped, and are not stored.
+  [[nodiscard]] std::size_t high_words() const noexcept { return signed_sums_.size(); }
   /// Merges the threads' accumulators into words to be reduced over ranks, and empties them.
-  void pack(std::span<std::int64_t> sums, std::span<std::int64_t> maxima);
+  void pack(std::span<std::int64_t> sums, std::span<std::int64_t> maxima, std::span<std::int64_t> highs);
+  /// Given the reduced words, GraphError on all ranks if a signed sum has wrapped.
+  void require_fitting_sums(std::span<const std::int64_t> sums, std::span<const std::int64_t> highs) const;
+  /// The high words of sums that fit.
+  [[nodiscard]] std::vector<std::int64_t> highs_of(std::span<const std::int64_t> sums) const;
   /// Takes the reduced words: they become the values that all vertices read.
   void unpack(std::span<const std::int64_t> sums, std::span<const std::int64_t> maxima);
 
@@ -289,6 +301,9 @@ class AggregatorBoard {
   [[nodiscard]] std::vector<std::pair<std::string, double>> named_values() const;
 
  private:
+  struct SignedSum {
+    std::size_t aggregator, word;
+  };
   [[nodiscard]] static bool is_exact(const AggregatorRegistry::Declaration& d) noexcept;
   [[nodiscard]] static bool is_summed(const AggregatorRegistry::Declaration& d) noexcept;
   [[nodiscard]] std::optional<double> as_number(std::size_t aggregator) const;
@@ -297,6 +312,7 @@ class AggregatorBoard {
   std::vector<std::vector<Accumulator>> threads_;
   std::vector<Accumulator> reduced_;
   std::vector<std::size_t> custom_; // the indices of these aggregators
+  std::vector<SignedSum> signed_sums_;
   std::size_t sum_words_ = 0;
   std::size_t max_words_ = 0;
 };

@@ -19,12 +19,15 @@ Phases::Phases(AsyncPart& part) : part_(part), fed_(nothing()), reduced_(nothing
 
 Phases::Words Phases::nothing() const {
   return {std::vector<std::int64_t>(part_.board_.sum_words()),
-          std::vector<std::int64_t>(part_.board_.max_words(), std::numeric_limits<std::int64_t>::min())};
+          std::vector<std::int64_t>(part_.board_.max_words(), std::numeric_limits<std::int64_t>::min()),
+          std::vector<std::int64_t>(part_.board_.high_words())};
 }
 
 Phases::Words Phases::of_all_ranks(Words words) const {
   if (!words.sums.empty()) core::all_reduce(*part_.graph_.comm, std::span(words.sums), core::Reduce::sum);
   if (!words.maxima.empty()) core::all_reduce(*part_.graph_.comm, std::span(words.maxima), core::Reduce::max);
+  if (!words.highs.empty()) core::all_reduce(*part_.graph_.comm, std::span(words.highs), core::Reduce::sum);
+  part_.board_.require_fitting_sums(words.sums, words.highs);
   return words;
 }
 
@@ -42,8 +45,9 @@ void Phases::start() {
 
 void Phases::record() {
   Words more = nothing();
-  part_.board_.pack(more.sums, more.maxima);
-  std::ranges::transform(fed_.sums, more.sums, fed_.sums.begin(), std::plus<>());
+  part_.board_.pack(more.sums, more.maxima, more.highs);
+  std::ranges::transform(fed_.sums, more.sums, fed_.sums.begin(), std::plus<std::uint64_t>());
+  std::ranges::transform(fed_.highs, more.highs, fed_.highs.begin(), std::plus<>());
   std::ranges::transform(fed_.maxima, more.maxima, fed_.maxima.begin(), std::ranges::max);
 }
 
@@ -76,12 +80,12 @@ void Phases::load(const nlohmann::json& saved) {
   if (saved.value("layout", 1U) != kStoredSnapshot.version)
     throw GraphError("the checkpoint is of another version of the modes without barriers: start the job anew");
   const auto words = saved.at("aggregators").get<std::vector<std::vector<std::int64_t>>>();
-  const Words fed{words.at(0), words.at(1)}, reduced{words.at(2), words.at(3)};
+  const Words fed{words.at(0), words.at(1), {}}, reduced{words.at(2), words.at(3), {}};
   for (const Words* each : {&fed, &reduced}) {
     if (each->sums.size() != fed_.sums.size() || each->maxima.size() != fed_.maxima.size())
       throw GraphError("the checkpoint has other aggregators than the program");
   }
-  if (part_.graph_.comm->rank() == 0) fed_ = fed;
+  if (part_.graph_.comm->rank() == 0) fed_ = {fed.sums, fed.maxima, part_.board_.highs_of(fed.sums)};
   reduced_ = reduced;
   part_.board_.unpack(reduced_.sums, reduced_.maxima);
   messages_ = saved.at("messages").get<std::uint64_t>();

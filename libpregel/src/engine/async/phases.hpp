@@ -32,7 +32,7 @@ class Phases {
 
  private:
   struct Words {
-    std::vector<std::int64_t> sums, maxima;
+    std::vector<std::int64_t> sums, maxima, highs;
   };
   [[nodiscard]] Words nothing() const;
   [[nodiscard]] Words of_all_ranks(Words words) const;

@@ -159,7 +159,7 @@ class SuperstepLoop {
   void begin_phase(Phase phase);
   /// Seconds since the phase before it ended.
   double end_phase(Phase phase);
-  void reduce_words();
+  void reduce_words(std::span<std::int64_t> highs);
   void take_reduced_words();
   void count_exactly();
   void remember_aggregates();
