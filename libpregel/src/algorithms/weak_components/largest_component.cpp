@@ -6,12 +6,15 @@
 
 #include "core/mpi/collectives.hpp"
 #include "job/prepare/edge_stream.hpp"
-#include "pregel/algorithms/functions.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
 #include "pregel/detail/exchange/deliver.hpp"
 #include "pregel/detail/job/prepare/prepare.hpp"
 #include "pregel/graph/graph_builder.hpp"
 
 namespace pregel {
+
+Algorithm wcc_algorithm(); // not by find_algorithm(), as a program may have replaced the table
+
 namespace {
 
 [[nodiscard]] GraphInput copy_without_weights(const GraphInput& input) {
@@ -37,9 +40,11 @@ namespace {
 
 GraphInput keep_largest_component(const core::Communicator& comm, GraphInput&& input, core::ThreadTeam& team) {
   BuildOptions build;
-  build.needs = WccOptions().needs();
+  const Algorithm wcc = wcc_algorithm();
+  build.needs = wcc.needs({});
   const DistributedGraph graph = build_graph(comm, copy_without_weights(input), build, team);
-  const std::vector<GlobalId> labels = wcc(graph, team).component;
+  const AlgorithmRun components = wcc.run(graph, team, {.variant = "standard"}, {});
+  const auto& labels = std::get<std::vector<GlobalId>>(components.result.columns.front().values);
   const std::uint64_t label = largest_label(comm, labels);
 
   GraphInput kept;
