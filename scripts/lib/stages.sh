@@ -1,6 +1,8 @@
 # shellcheck shell=bash
 # Scripts that consist of stages: the stage NAME is the function stage_NAME, with _ for -. Sourced after common.sh.
 
+readonly stage_left_out=199 # the exit code of a stage that has chosen not to run
+
 # require_stages NAME...: exit code 2 for one that does not exist.
 require_stages() {
   local name
@@ -23,6 +25,8 @@ run_stages() {
     status=$?
     if [ "$status" -eq 0 ]; then
       outcomes+=("$name: passed after $((SECONDS - began)) s")
+    elif [ "$status" -eq "$stage_left_out" ]; then
+      outcomes+=("$name: left out")
     else
       outcomes+=("$name: FAILED with exit code $status after $((SECONDS - began)) s")
       failed=1
