@@ -69,13 +69,18 @@ def shapes_in(value: Any) -> Shapes:
     return {path: _shape_of(array) for path, array in _arrays_in(value) if _shape_of(array)}
 
 
-def _could_be_share(plan: Sequence[Any] | None, ranks: int) -> Callable[[tuple[int, ...]], bool]:
-    if plan is None or isinstance(plan[0], str):  # a loader, whose batches may have any size
-        return lambda _: True
+def shares_of(plan: Sequence[Any] | None, ranks: int) -> set[int]:
+    """How many rows a rank gets in a step. Empty for a loader, whose batches may have any size."""
+    if plan is None or isinstance(plan[0], str):
+        return set()
     rows, batch_size = plan[:2]
     last = rows - (steps_for(rows, batch_size) - 1) * batch_size
-    shares = {max(1, rounded(total / ranks)) for total in (batch_size, last) for rounded in (math.floor, math.ceil)}
-    return lambda shape: any(share in shape or shape[0] % share == 0 for share in shares)  # also flattened sequences
+    return {max(1, rounded(total / ranks)) for total in (batch_size, last) for rounded in (math.floor, math.ceil)}
+
+
+def _could_be_share(plan: Sequence[Any] | None, ranks: int) -> Callable[[tuple[int, ...]], bool]:
+    shares = shares_of(plan, ranks)
+    return lambda shape: not shares or any(share in shape or shape[0] % share == 0 for share in shares)  # also flattened sequences
 
 
 def in_doubt(formers: Sequence[Attributes], plan: Sequence[Any] | None, first_shapes: Callable[[Name], Shapes | None]) -> set[Name]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import collections
 import copy
+import enum
 import io
 from collections.abc import Container, Sequence
 from typing import Any
@@ -13,6 +14,7 @@ import torch
 
 from .._runtime import InputError
 from ._copies import is_installed, is_of_the_script
+from ._lost import Lost
 from ._values import plain, restored
 
 _SCALARS = (type(None), bool, int, float, str)
@@ -20,15 +22,15 @@ _FACTORIES = (list, dict, set, int, float)
 _MOST_ITEMS = 2**14  # that are visited in every step
 _CHUNK = 64  # items
 _DEEPEST = 32  # objects may refer to each other
-_CHUNKS, _OBJECT, _MODULE = "superstep: chunks of a list", "superstep: object", "superstep: module"
+_CHUNKS, _OBJECT, _MODULE, _LOST = "superstep: chunks of a list", "superstep: object", "superstep: module", "superstep: lost"
 
 
 class NoData(Exception):
-    """A value holds something else."""
+    """A value holds something else, or too much."""
 
 
-class TooLarge(NoData):
-    pass
+class _NoKey(Exception):
+    """A key of a dictionary, or an item of a set, is no plain data."""
 
 
 def is_array(value: Any) -> bool:
@@ -60,26 +62,34 @@ class Copier:
         kind = type(value)
         self._items_left -= 1
         if self._items_left < 0:
-            raise TooLarge
+            self._exceed()
         if kind in _SCALARS or isinstance(value, (np.number, np.bool_)):
             return value
         if is_array(value):
             self.arrays.append(value)
             self._elements_left -= elements_of(value)
             if self._elements_left < 0:
-                raise TooLarge
+                self._exceed()
             return value
         if kind is list:
             return self._copy_list(value, path)
-        if kind in (tuple, set, collections.deque):
+        if kind is set:
+            return {self._copy_key(item) for item in value}
+        if kind in (tuple, collections.deque):
             items = [self.copy(item, (*path, i)) for i, item in enumerate(value)]
             return kind(items, value.maxlen) if kind is collections.deque else kind(items)
         if kind in (dict, collections.OrderedDict, collections.Counter) or (kind is collections.defaultdict and value.default_factory in _FACTORIES):
             result = copy.copy(value)
             for key, item in value.items():
-                result[self.copy(key)] = self.copy(item, (*path, key))
+                result[self._copy_key(key)] = self.copy(item, (*path, key))
             return result
         return self._copy_other(value, path)
+
+    def _exceed(self) -> None:
+        raise NoData
+
+    def _copy_key(self, key: Any) -> Any:
+        return self.copy(key)
 
     def _copy_other(self, value: Any, path: tuple[Any, ...]) -> Any:
         """The factory of a variable's own defaultdict need not be stored."""
@@ -94,22 +104,41 @@ class Copier:
 class Packer(Copier):
     """Stores a long list in chunks of bytes, which `known` keeps between steps. A step then converts only what it has appended.
 
-    It also stores modules and the script's objects, unless their ids are among those that are `older` than the loop.
+    It also stores modules and the script's objects, unless their ids are among those that are `older` than the loop. Any other value, such
+    as a DataFrame, is stored as lost. NoData is for what is equal to itself only, such as a file, which a resumed script opens anew.
     """
 
     def __init__(self, most_elements: float, known: dict[tuple[Any, ...], tuple[list[Any], torch.Tensor]], older: Container[int]) -> None:
         super().__init__(most_elements)
         self._known, self._older = known, older
+        self.is_large = False
+
+    def copy(self, value: Any, path: tuple[Any, ...] = ()) -> Any:
+        try:
+            return super().copy(value, path)
+        except _NoKey:
+            return {_LOST: f"a {type(value).__name__} with objects as keys"}
+
+    def _exceed(self) -> None:
+        self.is_large = True
+
+    def _copy_key(self, key: Any) -> Any:
+        try:
+            return key if type(key) in _SCALARS else Copier().copy(key)
+        except NoData as error:
+            raise _NoKey from error
 
     def _copy_other(self, value: Any, path: tuple[Any, ...]) -> Any:
-        if id(value) in self._older or len(path) > _DEEPEST or not is_of_the_script(value) or not hasattr(value, "__dict__"):
+        kind = type(value)
+        if id(value) not in self._older and len(path) <= _DEEPEST and is_of_the_script(value) and hasattr(value, "__dict__"):
+            if isinstance(value, torch.nn.Module):
+                return {_MODULE: _name_of(kind), "state": self.copy(value.state_dict(), (*path, _MODULE)),
+                        "modes": [part.training for part in value.modules()]}
+            if kind.__new__ is object.__new__:  # unlike an enumerator
+                return {_OBJECT: _name_of(kind), "members": self.copy(vars(value), (*path, _OBJECT))}
+        if (kind is collections.defaultdict and not path) or (kind.__eq__ is object.__eq__ and not issubclass(kind, enum.Enum)):
             return super()._copy_other(value, path)
-        if isinstance(value, torch.nn.Module):
-            return {_MODULE: _name_of(type(value)), "state": self.copy(value.state_dict(), (*path, _MODULE)),
-                    "modes": [part.training for part in value.modules()]}
-        if type(value).__new__ is not object.__new__:  # such as an enumerator
-            raise NoData
-        return {_OBJECT: _name_of(type(value)), "members": self.copy(vars(value), (*path, _OBJECT))}
+        return {_LOST: value.lost_because if kind is Lost else f"a {kind.__name__}"}
 
     def _copy_list(self, items: list[Any], path: tuple[Any, ...]) -> Any:
         if len(items) <= _CHUNK:
@@ -163,11 +192,11 @@ def _module_of(name: str, state: dict[str, Any], modes: list[bool], modules: Seq
     raise InputError(f"the loop had made a {name} that is like no kept module, so it cannot be restored; make it before the loop")
 
 
-def unpacked(value: Any, modules: Sequence[torch.nn.Module]) -> Any:
-    """The reverse of a Packer, in place. A module becomes a copy of one of `modules`."""
+def unpacked(value: Any, modules: Sequence[torch.nn.Module], name: str) -> Any:
+    """The reverse of a Packer, in place, for the variable `name`. A module becomes a copy of one of `modules`."""
     if isinstance(value, (dict, list, collections.deque)):
         for key, item in list(value.items() if isinstance(value, dict) else enumerate(value)):
-            value[key] = unpacked(item, modules)
+            value[key] = unpacked(item, modules, name)
     if isinstance(value, dict) and _CHUNKS in value:
         chunks = [restored(torch.load(io.BytesIO(chunk.numpy().tobytes()), weights_only=True)) if is_array(chunk) else chunk
                   for chunk in value[_CHUNKS].values()]
@@ -176,4 +205,6 @@ def unpacked(value: Any, modules: Sequence[torch.nn.Module]) -> Any:
         return _object_of(value[_OBJECT], value["members"])
     if isinstance(value, dict) and _MODULE in value:
         return _module_of(value[_MODULE], value["state"], value["modes"], modules)
-    return tuple(unpacked(item, modules) for item in value) if type(value) is tuple else value
+    if isinstance(value, dict) and _LOST in value:
+        return Lost(value[_LOST], f"Let {name} hold numbers, texts and arrays, or assign it before the loop if it never changes")
+    return tuple(unpacked(item, modules, name) for item in value) if type(value) is tuple else value

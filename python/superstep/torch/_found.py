@@ -240,12 +240,12 @@ class Found:
         states[_VARIABLES] = self._variables.state() if self._variables else {}
         return {name: plain(state, name, self._meshes) for name, state in states.items()}
 
-    def load(self, state: Mapping[str, Any] | None) -> None:
+    def load(self, state: Mapping[str, Any] | None, plan: Sequence[Any]) -> None:
         """`state` is None for a checkpoint up to version 3."""
         if state is not None and self._copies is not None:
             self._copies.load(restored(state.get(_COPIES, {})))
         if state is not None and self._variables is not None:
-            self._variables.load(restored(state.get(_VARIABLES, {})))
+            self._variables.load(restored(state.get(_VARIABLES, {})), plan)
         for name, keeper in list(self.keepers.items()):
             if state is None:
                 if _runtime.rank() == 0:

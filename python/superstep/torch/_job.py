@@ -438,7 +438,7 @@ class Job:
         if self._attempt.can_recover and all(gather_for(CALL, probe and holder is not None)):
             self._attempt.probe = Probe(holder, kept)
             of_data.update(self._attempt.probe.counters)
-        agree(CALL, lambda: kept.begin_loop(of_data))
+        agree(CALL, lambda: kept.begin_loop(of_data, source.plan))
         if self._progress.plan not in (None, source.plan):
             raise InputError(f"the checkpoint is of {self._progress.plan} for rows, batch_size and shuffle, and this job has {source.plan}")
         self._progress.plan = source.plan

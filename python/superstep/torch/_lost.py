@@ -1,4 +1,4 @@
-"""An attribute of a module that a Job could not restore.
+"""An attribute of a module, or a variable, that a Job could not restore.
 
 Many attributes are assigned in each step before they are read, and their loss does no harm. Only a run can tell which. So a lost
 attribute gets a value that raises an error when it is used.
@@ -14,7 +14,7 @@ from ._shards import KIND
 LOST = "lost"
 _OPERATORS = ("add", "sub", "mul", "truediv", "floordiv", "mod", "pow", "matmul", "and", "or", "xor")
 _USES = ("call", "bool", "len", "iter", "next", "contains", "getitem", "setitem", "enter", "exit", "eq", "lt", "le", "gt", "ge", "neg",
-         "int", "float", "index", "array", *_OPERATORS, *(f"r{operator}" for operator in _OPERATORS))
+         "int", "float", "str", "format", "index", "array", *_OPERATORS, *(f"r{operator}" for operator in _OPERATORS))
 
 
 def lost(reason: str) -> dict[str, Any]:
@@ -23,12 +23,11 @@ def lost(reason: str) -> dict[str, Any]:
 
 
 class Lost:
-    def __init__(self, reason: str) -> None:
-        vars(self)["lost_because"] = reason
+    def __init__(self, reason: str, remedy: str = "If it may start anew, assign it after keep()") -> None:
+        vars(self).update(lost_because=reason, _remedy=remedy)
 
     def _refuse(self, *_: Any, **__: Any) -> NoReturn:
-        raise InputError(f"the resumed job uses an attribute that it could not restore: {self.lost_because}. If it may start anew, "
-                         "assign it after keep()")
+        raise InputError(f"the resumed job uses a value that it could not restore: {self.lost_because}. {self._remedy}")
 
     def __getattr__(self, name: str) -> NoReturn:
         if name.startswith("__"):  # copy and pickle ask for such methods

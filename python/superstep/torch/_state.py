@@ -176,7 +176,7 @@ class Kept:
                 raise InputError(f"an optimizer trains a parameter of the shape {tuple(parameter.shape)} that is not kept; "
                                  "give its model to keep()")
 
-    def begin_loop(self, of_data: Mapping[str, KeptObject]) -> None:
+    def begin_loop(self, of_data: Mapping[str, KeptObject], plan: Sequence[Any]) -> None:
         """Finds what else takes part in training, and restores it. `of_data` are the generators and counters of the data set."""
         if self.found is None:
             return
@@ -191,7 +191,7 @@ class Kept:
                 if now != self._restored.checksums.get(name, now):
                     raise InputError(f"the script has changed {name} after keep() had restored it; do that before keep(), or only if "
                                      "job.step is 0")
-            self.found.load(self._restored.found)
+            self.found.load(self._restored.found, plan)
             has_new_scheduler = any(not isinstance(each, torch.optim.Optimizer) for each in self.found.made)
             if has_new_scheduler and self._restored.found is not None:  # its constructor has set the learning rate
                 for group, settings in self._restored.settings:

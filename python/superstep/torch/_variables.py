@@ -21,18 +21,19 @@ from typing import Any
 import torch
 
 from .. import _runtime
+from ._batch_shares import shares_of
 from ._copies import frames_of_script, is_installed, is_of_the_script, variables_of
 from ._data import (
     Copier,
     NoData,
     Packer,
-    TooLarge,
     are_equal,
     elements_of,
     is_array,
     unpacked,
 )
 from ._in_place import Originals, filled, members_of
+from ._lost import Lost
 from ._values import checksum, copied
 
 _MOST_COMPARED_ELEMENTS = 4096  # of an array, in every step
@@ -86,16 +87,20 @@ class _Variable:
         self._checksums = [(array, checksum(array)) for array in copier.arrays if elements_of(array) <= _MOST_COMPARED_ELEMENTS]
         self._first, self._originals = first, Originals(first)
         self._chunks: dict[Any, Any] = {}
-        self.has_changed = False
+        self.has_changed = self._is_large = False
 
-    def state(self, value: Any, most_elements: int, older: Collection[int]) -> dict[str, Any] | None:
+    def state(self, name: str, value: Any, most_elements: int, older: Collection[int]) -> dict[str, Any] | None:
         """None while it has not changed."""
         self.has_changed = (self.has_changed or not are_equal(self._copy, value)
                             or any(checksum(array) != first for array, first in self._checksums))
         if not self.has_changed:
             return None
-        return {"value": Packer(most_elements, self._chunks, older).copy(value), "ranks": _runtime.size(),
-                "replaced": list(self._originals.replaced()) if value is self._first else None}
+        packer = Packer(most_elements, self._chunks, older)
+        packed = packer.copy(value)
+        if packer.is_large and not self._is_large and _runtime.rank() == 0:
+            _runtime.warn(f"{name} has grown large, and saving it takes time; if it is a cache, move it into the data set")
+        self._is_large |= packer.is_large
+        return {"value": packed, "ranks": _runtime.size(), "replaced": list(self._originals.replaced()) if value is self._first else None}
 
 
 class Variables:
@@ -142,31 +147,27 @@ class Variables:
         """Of those that have changed."""
         states = {}
         for key, value, _ in self._places():
-            try:
-                if key in self._variables and (state := self._variables[key].state(value, self._most_elements, self._older)):
+            with contextlib.suppress(NoData):
+                if key in self._variables and (state := self._variables[key].state(_name_in(key), value, self._most_elements, self._older)):
                     states[key] = state
-            except TooLarge:
-                del self._variables[key]
-                _warn(key, "has grown too large to be saved unasked; unless it is a cache, put it into a dictionary and keep() that")
-            except NoData:  # the script uses the name for something else
-                pass
         return states
 
-    def load(self, states: dict[str, Any]) -> None:
+    def load(self, states: dict[str, Any], plan: Sequence[Any]) -> None:
+        """`plan` is that of the batches."""
         for key, present, assign in list(self._places()):
             if key not in states:
                 continue
-            state = states[key]
-            value = unpacked(copied(state["value"]), self._modules)
+            state, name = states[key], _name_in(key)
+            value = unpacked(copied(state["value"]), self._modules, name)
             if type(present) is collections.defaultdict and type(value) is dict:
                 value = collections.defaultdict(present.default_factory, value)
-            if state["ranks"] != _runtime.size() and _shapes_of(value) != _shapes_of(present):
-                _warn(key, f"has the shapes {_shapes_of(value)} from {state['ranks']} ranks, which may not fit now, so it starts anew")
-                continue
+            shares = shares_of(plan, state["ranks"]) if state["ranks"] != _runtime.size() else set()
+            if _shapes_of(value) != _shapes_of(present) and any(shares.intersection(shape) for shape in _shapes_of(value)):
+                value = Lost(f"an array that may have a row for each example of one of {state['ranks']} ranks",
+                             f"Make {name} an attribute of a kept module, or keep the number of ranks, as --spares does")
             self._variables.setdefault(key, _Variable(None)).has_changed = True
             assign(value if state["replaced"] is None else filled(present, value, state["replaced"]))
 
 
-def _warn(key: str, text: str) -> None:
-    if _runtime.rank() == 0:
-        _runtime.warn(f"{key.partition(' ')[2]} {text}")
+def _name_in(key: str) -> str:
+    return key.partition(" ")[2]

@@ -116,4 +116,22 @@ def counts_rows(job):
 
 
 assert Job("counts", resume=True).run(counts_rows) == [2 * EPOCHS] * 8
+
+
+def own_variables(job, reads_hidden=False):
+    job.keep(model=nn.Identity())
+    hidden, sums, by_number = None, None, {}
+    for x in of_rows(job):
+        hidden = hidden + x if reads_hidden and job.step else x
+        sums = np.ones(7) if sums is None else sums + 1
+        by_number.update({(job.step, i): i for i in range(5000)})
+    return sums.tolist(), len(by_number)
+
+
+with warnings.catch_warnings():
+    warnings.filterwarnings("ignore", "by_number has grown large|.* ranks had their own values")
+    if EPOCHS > 1:
+        with pytest.raises(superstep.InputError, match="Make hidden an attribute of a kept module"):
+            Job("variables", resume=True).run(lambda job: own_variables(job, reads_hidden=True))
+    assert Job("variables", resume=True).run(own_variables) == ([2 * EPOCHS] * 7, 10000 * EPOCHS)
 print("done")

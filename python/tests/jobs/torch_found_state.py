@@ -7,9 +7,11 @@ import collections
 import concurrent.futures
 import contextlib
 import copy
+import fractions
 import functools
 import gc
 import importlib.util
+import io
 import itertools
 import math
 import signal
@@ -518,7 +520,21 @@ def objects_of_the_loop(job):
             {name: meter.window for name, meter in meters.items()}, earlier["steps"].window)
 
 
-EXACT = [made_after_keep, own_variables, own_histories, objects_of_the_loop, own_classes, scaler_and_average, communication_hook, *([accelerated] if accelerate else []),
+def values_that_are_no_data(job, reads=lambda best, seen: None):
+    model, optimizer = with_its_optimizer()
+    best, latest, seen, log = None, None, set(), None
+    job.keep(model=model)
+    for x in batches(job):
+        update(model, optimizer, x)
+        log = log or io.StringIO()
+        latest = fractions.Fraction(job.step, 3)
+        if job.step == 2:
+            best = {"step": 2, "score": latest}
+            seen.add(latest)
+    return best["step"], latest, log.write("end"), reads(best, seen)
+
+
+EXACT = [made_after_keep, values_that_are_no_data, own_variables, own_histories, objects_of_the_loop, own_classes, scaler_and_average, communication_hook, *([accelerated] if accelerate else []),
          loop_with(data=Noisy), loop_with(data=with_workers), loop_with(take=in_groups), loop_with(take=in_groups, kind="fsdp"),
          loop_with(take=in_groups, kind="local"), loop_with(take=list), skips_the_first_batch, optimizer_of_one_step,
          adds_a_hook(lambda step: step >= 3), keeps_an_object, own_averages, own_counters, loop_with(data=Counting),
@@ -534,7 +550,9 @@ REFUSED = [("fetches batches ahead", loop_with(take=one_ahead)), ("fetches batch
            ("an Embedding that is not kept", functools.partial(rows, is_kept=False)), ("several of its kind", two_schedulers_alike),
            ("has replaced model.0.weight", loop_with(each_step=replaces_a_layer, kind="plain")), ("give average to keep", sharded_average),
            ("the counter loads of a Counting", loop_with(data=loader_of(Counting, num_workers=1)))]
-REFUSED_ON_RESUMING = [("fetches batches ahead", loop_with(take=functools.partial(one_ahead, prepare=torch.clone))),
+REFUSED_ON_RESUMING = [("a Fraction. Let best hold", functools.partial(values_that_are_no_data, reads=lambda best, _: f"{best['score']}")),
+                       ("objects as keys. Let seen hold", functools.partial(values_that_are_no_data, reads=lambda _, seen: len(seen))),
+                       ("fetches batches ahead", loop_with(take=functools.partial(one_ahead, prepare=torch.clone))),
                        ("has other samples", loop_with(data=Replaced)), ("has other samples", loop_with(data=loader_of(Replaced))),
                        ("had added the hook double of model", adds_a_hook(lambda step: step == 3)),
                        ("model.numbers cannot be kept", loop_with(each_step=reads_what_cannot_be_kept)),
