@@ -9,6 +9,7 @@
 
 #include <pthread.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 namespace core {
@@ -26,7 +27,7 @@ class Alarm {
     event.sigev_notify = SIGEV_THREAD_ID;
     event.sigev_signo = kAlarmSignal;
     event.sigev_value.sival_ptr = this; // a handler must not look up what is thread_local, as that may allocate
-    event._sigev_un._tid = gettid();
+    event._sigev_un._tid = static_cast<pid_t>(syscall(SYS_gettid)); // glibc 2.28 has no gettid()
     has_timer_ = timer_create(CLOCK_MONOTONIC, &event, &timer_) == 0;
     ++alarm_count;
   }
