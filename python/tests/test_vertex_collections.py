@@ -341,6 +341,19 @@ def test_a_sum_of_messages_does_not_wrap(compiled):
         total(superstep.Graph.from_arrays(["a", "b"], ["c", "c"]), compiled=compiled)
 
 
+@pytest.mark.parametrize("compiled", [True, False])
+def test_an_aggregated_sum_does_not_wrap(compiled):
+    @vertex_program(value=int, aggregators={"total": ("sum", int)})
+    def total(vertex, messages, context, addend):
+        context.aggregate("total", addend)
+        vertex.vote_to_halt()
+
+    graph = superstep.Graph.from_arrays(["a", "b"], ["c", "d"])
+    assert total(graph, addend=-2**61, compiled=compiled).report["aggregates"]["total"] == -2**63
+    with pytest.raises(superstep.InputError, match="`total` does not fit a 64-bit integer"):
+        total(graph, addend=2**61, compiled=compiled)
+
+
 def test_numbers_are_not_rounded_to_fit():
     @vertex_program(value=list[int])
     def latest(vertex, messages, context):

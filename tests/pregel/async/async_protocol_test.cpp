@@ -78,6 +78,28 @@ TEST(OwnProgram, KeepsItsNeedsInAllModes) {
   EXPECT_TRUE(algorithm.capabilities.async_form->needs.weights);
 }
 
+struct LargeSum : Tokens {
+  std::int64_t addend = 0;
+  SumAggregator<std::int64_t> sum{};
+  void declare(AggregatorRegistry& registry) { sum = registry.sum<std::int64_t>("sum"); }
+  void compute(Vertex<LargeSum>& vertex, std::span<const Message> /*messages*/, Context& context) const {
+    context.aggregate(sum, addend);
+    vertex.vote_to_halt();
+  }
+};
+
+TEST(OwnProgram, ASignedSumDoesNotWrap) {
+  const DistributedGraph graph = build(oracle::random_graph(32, 0, true, 1));
+  core::ThreadTeam team(1);
+  const auto run_with = [&](std::int64_t addend) {
+    LargeSum program;
+    program.addend = addend;
+    return error_of([&] { (void)AsyncEngine<LargeSum>(graph, program, team, {}, {}).run(); });
+  };
+  EXPECT_EQ(run_with(-(std::int64_t{1} << 58)), "no error");
+  EXPECT_TRUE(run_with(std::int64_t{1} << 58).contains("`sum` does not fit"));
+}
+
 TEST(Termination, AllIdleWithAPacketInAChannelIsNoEnd) {
   FourCounters counters;
   EXPECT_FALSE(counters.ended({.sent = 1, .received = 0}));
