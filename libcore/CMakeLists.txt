@@ -41,7 +41,7 @@ target_include_directories(superstep_core
 target_link_libraries(superstep_core
   PUBLIC superstep_options MPI::MPI_CXX Threads::Threads fmt::fmt nlohmann_json::nlohmann_json hdf5::hdf5
   PRIVATE $<BUILD_INTERFACE:superstep_warnings> spdlog::spdlog ZLIB::ZLIB Superstep::zstd LibLZMA::LibLZMA BZip2::BZip2
-    ${CMAKE_DL_LIBS})
+    ${CMAKE_DL_LIBS} rt) # before glibc 2.34, timers are in librt
 superstep_use(superstep_core libdeflate.h deflate)
 superstep_use(superstep_core hwloc.h hwloc)
 superstep_use(superstep_core utf8.h)
