@@ -123,10 +123,12 @@ class Variables:
     def _places(self) -> Iterator[Place]:
         """In the functions that have not returned since."""
         running, seen = frames_of_script(), set[int]()
-        for depth, frame in enumerate(self._frames):
+        calls = collections.Counter[str]()
+        for frame in self._frames:
+            calls[function := frame.f_code.co_name] += 1
             for name, value in sorted(variables_of(frame).items()) if frame in running else ():
                 if not _may_be_set_by_a_signal(frame.f_code, name, value):
-                    yield from self._within((f"{depth} {name}", value, functools.partial(_assign, frame, name)), seen)
+                    yield from self._within((f"{function}{calls[function]} {name}", value, functools.partial(_assign, frame, name)), seen)
 
     def _within(self, place: Place, seen: set[int]) -> Iterator[Place]:
         key, value, _ = place

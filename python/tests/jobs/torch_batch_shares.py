@@ -119,9 +119,11 @@ assert Job("counts", resume=True).run(counts_rows) == [2 * EPOCHS] * 8
 
 
 def own_variables(job, reads_hidden=False):
-    job.keep(model=nn.Identity())
+    job.keep(work=(work := {"steps": 0}))
+    assert job.step == 2 * EPOCHS - 2
     hidden, sums, by_number = None, None, {}
     for x in of_rows(job):
+        work["steps"] += 1
         hidden = hidden + x if reads_hidden and job.step else x
         sums = np.ones(7) if sums is None else sums + 1
         by_number.update({(job.step, i): i for i in range(5000)})
