@@ -350,7 +350,7 @@ def test_an_aggregated_sum_does_not_wrap(compiled):
 
     graph = superstep.Graph.from_arrays(["a", "b"], ["c", "d"])
     assert total(graph, addend=-2**61, compiled=compiled).report["aggregates"]["total"] == -2**63
-    with pytest.raises(superstep.InputError, match="`total` does not fit a 64-bit integer"):
+    with pytest.raises(superstep.Error, match="`total` does not fit a 64-bit integer"):
         total(graph, addend=2**61, compiled=compiled)
 
 
