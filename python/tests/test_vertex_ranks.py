@@ -46,7 +46,8 @@ result = cycles(graph, compiled=True, checkpoint_dir="ck", checkpoint_every=1, r
                 inject=None if is_second else "rank=1,superstep=3")
 found, wanted = (list(each.gather().columns["cycle"].tolist()) for each in (result, cycles(graph)))
 assert found == wanted
-print(result.report["resumed_from"], len(found))
+if superstep.rank() == 0:
+    print(result.report["resumed_from"], len(found))
 """
 
 
