@@ -33,6 +33,10 @@ class _NoKey(Exception):
     """A key of a dictionary, or an item of a set, is no plain data."""
 
 
+class _TooDeep(Exception):
+    """Objects refer to each other. To follow their other references as deeply would take exponential time."""
+
+
 def is_array(value: Any) -> bool:
     if type(value) is torch.Tensor:
         return bool(value.is_cpu and value.layout == torch.strided and not value.is_nested)
@@ -118,6 +122,10 @@ class Packer(Copier):
             return super().copy(value, path)
         except _NoKey:
             return {_LOST: f"a {type(value).__name__} with objects as keys"}
+        except _TooDeep:
+            if path:
+                raise
+            return {_LOST: "objects that refer to each other"}
 
     def _exceed(self) -> None:
         self.is_large = True
@@ -130,7 +138,9 @@ class Packer(Copier):
 
     def _copy_other(self, value: Any, path: tuple[Any, ...]) -> Any:
         kind = type(value)
-        if id(value) not in self._older and len(path) <= _DEEPEST and is_of_the_script(value) and hasattr(value, "__dict__"):
+        if len(path) > _DEEPEST:
+            raise _TooDeep
+        if id(value) not in self._older and is_of_the_script(value) and hasattr(value, "__dict__"):
             if isinstance(value, torch.nn.Module):
                 return {_MODULE: _name_of(kind), "state": self.copy(value.state_dict(), (*path, _MODULE)),
                         "modes": [part.training for part in value.modules()]}

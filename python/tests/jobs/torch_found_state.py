@@ -7,6 +7,7 @@ import collections
 import concurrent.futures
 import contextlib
 import copy
+import dataclasses
 import fractions
 import functools
 import gc
@@ -520,6 +521,23 @@ def objects_of_the_loop(job):
             {name: meter.window for name, meter in meters.items()}, earlier["steps"].window)
 
 
+@dataclasses.dataclass
+class Node:
+    neighbors: list
+
+
+def objects_in_a_cycle(job):
+    model, optimizer = with_its_optimizer()
+    nodes = None
+    job.keep(model=model)
+    for x in batches(job):
+        update(model, optimizer, x)
+        if job.step == 2:
+            nodes = []
+            nodes += [Node(nodes) for _ in range(20)]
+    return len(nodes)
+
+
 def values_that_are_no_data(job, reads=lambda best, seen: None):
     model, optimizer = with_its_optimizer()
     best, latest, seen, log = None, None, set(), None
@@ -550,7 +568,8 @@ REFUSED = [("fetches batches ahead", loop_with(take=one_ahead)), ("fetches batch
            ("an Embedding that is not kept", functools.partial(rows, is_kept=False)), ("several of its kind", two_schedulers_alike),
            ("has replaced model.0.weight", loop_with(each_step=replaces_a_layer, kind="plain")), ("give average to keep", sharded_average),
            ("the counter loads of a Counting", loop_with(data=loader_of(Counting, num_workers=1)))]
-REFUSED_ON_RESUMING = [("a Fraction. Let best hold", functools.partial(values_that_are_no_data, reads=lambda best, _: f"{best['score']}")),
+REFUSED_ON_RESUMING = [("refer to each other. Let nodes hold", objects_in_a_cycle),
+                       ("a Fraction. Let best hold", functools.partial(values_that_are_no_data, reads=lambda best, _: f"{best['score']}")),
                        ("objects as keys. Let seen hold", functools.partial(values_that_are_no_data, reads=lambda _, seen: len(seen))),
                        ("fetches batches ahead", loop_with(take=functools.partial(one_ahead, prepare=torch.clone))),
                        ("has other samples", loop_with(data=Replaced)), ("has other samples", loop_with(data=loader_of(Replaced))),
