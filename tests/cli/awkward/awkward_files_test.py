@@ -102,7 +102,7 @@ class AwkwardTrainingData(CliTest):
                       "--metrics", self.work / "metrics.json")
         metrics = read_json(self.work / "metrics.json")
         self.assertEqual((metrics["loss"], metrics["accuracy"]), (None, None))
-        self.assertEqual([line.split()[0] for line in classes.read_text(encoding="utf-8").splitlines()], ["1", "0"])
+        self.assertEqual([line.split()[0] for line in classes.read_text(encoding="utf-8").splitlines()], ["1", "-1"])
 
 
 if __name__ == "__main__":
