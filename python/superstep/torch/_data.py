@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import collections
 import copy
-import enum
 import io
 from collections.abc import Container, Sequence
 from typing import Any
@@ -109,7 +108,7 @@ class Packer(Copier):
     """Stores a long list in chunks of bytes, which `known` keeps between steps. A step then converts only what it has appended.
 
     It also stores modules and the script's objects, unless their ids are among those that are `older` than the loop. Any other value, such
-    as a DataFrame, is stored as lost. NoData is for what is equal to itself only, such as a file, which a resumed script opens anew.
+    as a DataFrame, is stored as lost. NoData is for a resource, such as a file, which a resumed script opens anew.
     """
 
     def __init__(self, most_elements: float, known: dict[tuple[Any, ...], tuple[list[Any], torch.Tensor]], older: Container[int]) -> None:
@@ -146,7 +145,8 @@ class Packer(Copier):
                         "modes": [part.training for part in value.modules()]}
             if kind.__new__ is object.__new__:  # unlike an enumerator
                 return {_OBJECT: _name_of(kind), "members": self.copy(vars(value), (*path, _OBJECT))}
-        if (kind is collections.defaultdict and not path) or (kind.__eq__ is object.__eq__ and not issubclass(kind, enum.Enum)):
+        is_resource = hasattr(kind, "__exit__") and kind.__eq__ is object.__eq__  # a Path has __exit__ too
+        if not path and (kind is collections.defaultdict or is_resource):
             return super()._copy_other(value, path)
         return {_LOST: value.lost_because if kind is Lost else f"a {kind.__name__}"}
 

@@ -547,7 +547,7 @@ def values_that_are_no_data(job, reads=lambda best, seen: None):
         log = log or io.StringIO()
         latest = fractions.Fraction(job.step, 3)
         if job.step == 2:
-            best = {"step": 2, "score": latest}
+            best = {"step": 2, "score": latest, "activation": torch.tanh}
             seen.add(latest)
     return best["step"], latest, log.write("end"), reads(best, seen)
 
@@ -570,6 +570,7 @@ REFUSED = [("fetches batches ahead", loop_with(take=one_ahead)), ("fetches batch
            ("the counter loads of a Counting", loop_with(data=loader_of(Counting, num_workers=1)))]
 REFUSED_ON_RESUMING = [("refer to each other. Let nodes hold", objects_in_a_cycle),
                        ("a Fraction. Let best hold", functools.partial(values_that_are_no_data, reads=lambda best, _: f"{best['score']}")),
+                       ("Let best hold", functools.partial(values_that_are_no_data, reads=lambda best, _: best["activation"](ROWS))),
                        ("objects as keys. Let seen hold", functools.partial(values_that_are_no_data, reads=lambda _, seen: len(seen))),
                        ("fetches batches ahead", loop_with(take=functools.partial(one_ahead, prepare=torch.clone))),
                        ("has other samples", loop_with(data=Replaced)), ("has other samples", loop_with(data=loader_of(Replaced))),
