@@ -6,6 +6,8 @@
 #   checks          scripts/check.sh
 #   release         all tests and short drills on the system's packages, with long stress tests
 #   conda           those with the label on-conda, on conda-forge with full optimisation
+#   mpich           all tests on the system's MPICH, with little optimisation
+#   packages        builds the Debian package, the wheel and the conda package, and runs jobs with each
 #   includes        compiles each file alone
 #   nfs             checkpoints on a real NFS
 #   rdma            a job that spills, over verbs
@@ -25,7 +27,10 @@ set -uo pipefail
 source "$(dirname "$0")/lib/common.sh"
 source "$repository/scripts/lib/stages.sh"
 case "${1:-}" in
-  "") set -- checks release conda includes nfs rdma small-machine chaos chaos-kills simulation asan fuzz fuzz-coverage tsan native-against-portable skipped ;;
+  "")
+    set -- checks release conda mpich packages includes nfs rdma small-machine chaos chaos-kills simulation asan fuzz fuzz-coverage tsan \
+      native-against-portable skipped
+    ;;
   -h | --help)
     print_usage "$0"
     exit 0
@@ -46,6 +51,30 @@ suite_with_cases() {
 stage_checks() { scripts/install_dependencies.sh --tests && scripts/check.sh; }
 stage_release() { SUPERSTEP_STRESS_ROUNDS=1000000 suite_with_cases release --all; }
 stage_conda() { suite_with_cases conda -L '^on-conda$'; }
+
+# Debian installs MPICH's commands with a suffix, beside those of Open MPI.
+stage_mpich() {
+  local commands=$repository/build/mpich/commands name
+  [ -z "$(missing_packages mpich libmpich-dev)" ] || install_packages install_mpich mpich libmpich-dev
+  mkdir -p "$commands"
+  for name in mpicc mpicxx mpiexec mpirun; do ln -sf "/usr/bin/$name.mpich" "$commands/$name"; done
+  PATH=$commands:$PATH scripts/test.sh --preset mpich --all
+}
+
+build_and_try_package() {
+  local package
+  package=$(scripts/package.sh "$1" | tail -n 1)
+  packaging/try_package.sh "$package" tests/data/karate.txt
+}
+
+stage_packages() {
+  scripts/install_dependencies.sh --tests
+  build_and_try_package --deb
+  create_environment packaging scripts/lib/packaging_tools.yml
+  PATH=$PATH:$superstep_cache/packaging/bin build_and_try_package --conda
+  use_conda_forge
+  build_and_try_package --wheel
+}
 
 # Unity builds and precompiled headers hide a missing #include.
 stage_includes() {

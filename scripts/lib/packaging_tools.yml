@@ -1,0 +1,5 @@
+# What builds the conda package in scripts/test_all.sh.
+channels:
+  - conda-forge
+dependencies:
+  - rattler-build
