@@ -267,7 +267,7 @@ std::chrono::microseconds trim_on_alarm() noexcept {
   const std::uint64_t limit = limit_bytes;
   if (!is_short) return 0us;
   const std::uint64_t unused = limit - std::min(limit, budget().pages.trim(limit).total());
-  return std::clamp<std::chrono::microseconds>(time_to_map(unused / concurrent_alarms()), 100us, 2ms);
+  return std::clamp<std::chrono::microseconds>(time_to_map(unused / concurrent_alarms()), 1us, 2ms);
 }
 
 void require_limit_kept() {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <cerrno>
+#include <cstdint>
 #include <ctime>
 #include <mutex>
 #include <thread>
@@ -17,6 +18,11 @@ namespace {
 
 /// Programs ignore it by default, debuggers pass it on silently, and neither MPI nor Slurm sends it.
 constexpr int kAlarmSignal = SIGURG;
+
+/// However slow the work is, the thread gets so much time for itself.
+constexpr std::chrono::microseconds kLeastPause{100};
+
+using AlarmClock = std::chrono::steady_clock; // CLOCK_MONOTONIC
 
 std::atomic<unsigned> alarm_count{0}, processor_count{1};
 
@@ -51,20 +57,25 @@ class Alarm {
     const bool has_faulted = usage_.ru_minflt != before.ru_minflt || usage_.ru_majflt != before.ru_majflt;
     if (has_faulted || usage_.ru_nvcsw == before.ru_nvcsw) return do_work();
     is_running_ = false;
-    ring_in(2 * pause_);
+    ring_after(2 * pause_, AlarmClock::now());
   }
 
  private:
+  /// The thread may lose its processor during the work, so the pause counts from the beginning.
   void do_work() noexcept {
-    ring_in(work_());
+    const AlarmClock::time_point began = AlarmClock::now();
+    ring_after(work_(), began);
     is_running_ = pause_.count() != 0;
     (void)getrusage(RUSAGE_THREAD, &usage_); // the work may have slept
   }
 
-  void ring_in(std::chrono::microseconds pause) noexcept {
+  void ring_after(std::chrono::microseconds pause, AlarmClock::time_point start) noexcept {
     pause_ = pause;
-    const itimerspec once{.it_interval = {}, .it_value = {pause.count() / 1'000'000, pause.count() % 1'000'000 * 1000}};
-    (void)timer_settime(timer_, 0, &once, nullptr);
+    if (pause.count() == 0) return;
+    const std::int64_t due =
+        std::chrono::nanoseconds(std::max(start + pause, AlarmClock::now() + kLeastPause).time_since_epoch()).count();
+    const itimerspec once{.it_interval = {}, .it_value = {due / 1'000'000'000, due % 1'000'000'000}};
+    (void)timer_settime(timer_, TIMER_ABSTIME, &once, nullptr);
   }
 
   timer_t timer_{};
