@@ -97,26 +97,33 @@ TEST(PartProgram, MostBytesOfShortestPathsCrossHostsIfEachRankHasOne) {
   }
 }
 
+void expect_traffic_as_its_row_says(const AskedRun& run) {
+  SCOPED_TRACE(std::string(run.algorithm.name) + " " + run.options.variant);
+  const Traffic plain = traffic_of(run, {Use::off, Use::off, Use::off, 1});
+  const auto bytes = static_cast<double>(plain.counted[0]);
+  EXPECT_GT(bytes, 0);
+  EXPECT_NEAR(static_cast<double>(plain.reported), bytes, 0.05 * bytes);
+  if (has_feature(run, "compress-exchange")) // equal values travel as bits between hosts, even without the option
+    EXPECT_NE(traffic_of(run, {.compress = Use::on}).counted, traffic_of(run, {}).counted);
+  else
+    EXPECT_EQ(traffic_of(run, {Use::on, Use::off, Use::off, 1}).counted, plain.counted);
+  const Traffic both = traffic_of(run, {Use::off, Use::on, Use::on, 2});
+  const bool settles_labels = run.algorithm.name == "cdlp" && !run.options.given(option::kIterations);
+  EXPECT_EQ(both.counted != traffic_of(run, {Use::off, Use::off, Use::on, 2}).counted,
+            has_feature(run, "overlap-exchange") && !settles_labels);
+  EXPECT_EQ(both.counted != traffic_of(run, {Use::off, Use::on, Use::off, 2}).counted,
+            has_feature(run, "relay-exchange"));
+}
+
 TEST(EveryKernel, ReportsItsBytesAndExchangesAsItsRowSays) {
   for (const Algorithm& algorithm : algorithms()) {
     for (const std::string_view variant : algorithm.variant_names()) {
       AlgorithmOptions options;
       options.variant = variant;
-      SCOPED_TRACE(std::string(algorithm.name) + " " + options.variant);
-      const AskedRun run{algorithm, options};
-      const Traffic plain = traffic_of(run, {Use::off, Use::off, Use::off, 1});
-      const auto bytes = static_cast<double>(plain.counted[0]);
-      EXPECT_GT(bytes, 0);
-      EXPECT_NEAR(static_cast<double>(plain.reported), bytes, 0.05 * bytes);
-      if (has_feature(run, "compress-exchange")) // equal values travel as bits between hosts, even without the option
-        EXPECT_NE(traffic_of(run, {.compress = Use::on}).counted, traffic_of(run, {}).counted);
-      else
-        EXPECT_EQ(traffic_of(run, {Use::on, Use::off, Use::off, 1}).counted, plain.counted);
-      const Traffic both = traffic_of(run, {Use::off, Use::on, Use::on, 2});
-      EXPECT_EQ(both.counted != traffic_of(run, {Use::off, Use::off, Use::on, 2}).counted,
-                has_feature(run, "overlap-exchange"));
-      EXPECT_EQ(both.counted != traffic_of(run, {Use::off, Use::on, Use::off, 2}).counted,
-                has_feature(run, "relay-exchange"));
+      expect_traffic_as_its_row_says({algorithm, options});
+      if (algorithm.name != "cdlp") continue;
+      options.set(option::kIterations, 10);
+      expect_traffic_as_its_row_says({algorithm, options});
     }
   }
 }
