@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "engine/program/features.hpp"
+#include "engine/program/shared_options.hpp"
 #include "pregel/detail/engine/services/run_observer.hpp"
 #include "pregel/support/pregel_testing.hpp"
 #include "support/awkward_graphs.hpp"
