@@ -63,6 +63,14 @@ def test_unknown_arguments_are_left_to_networkx():
             function(nx.path_graph(3), *[None] * len(inspect.signature(function).parameters))
 
 
+def test_hits_converges_or_says_that_it_has_not():
+    path = nx.path_graph(50)
+    expected = nx.hits(path, max_iter=10**6, tol=1e-13)[1]
+    assert nx.hits(path, max_iter=1, backend="superstep")[1] == pytest.approx(expected, abs=1e-7)
+    with pytest.raises(nx.PowerIterationFailedConvergence):
+        nx.hits(nx.path_graph(5000), max_iter=1, backend="superstep")
+
+
 @pytest.mark.skipif(NETWORKX_VERSION < (3, 7), reason="keywords of NetworkX 3.7")
 def test_method_and_metric():
     links, club = nx.gnp_random_graph(30, 0.2, seed=1, directed=True), nx.karate_club_graph()

@@ -24,6 +24,7 @@ DIFFERING_TESTS = {
     "test_strongly_connected.py::test_condensation_mapping_and_members": "expects components in the order of Tarjan's search",
     "test_dag.py::test_topological_sort6": "expects an error if the graph changes during the iteration",
     "test_mis.py::test_random_seed": "expects the set that NetworkX draws from a seed",
+    "test_hits.py::test_hits_not_convergent": "expects no convergence where Lanczos' method has converged",
     "test_leiden.py::test_undirected_selfloops": "expects the communities that NetworkX draws from a seed",
     **{f"test_louvain.py::test_{name}": "expects the communities that NetworkX draws from a seed"
        for name in ("karate_club_partition", "none_weight_param", "undirected_selfloops", "multigraph")},
