@@ -29,8 +29,6 @@ DIFFERING_TESTS = {
     **{f"test_louvain.py::test_{name}": "expects the communities that NetworkX draws from a seed"
        for name in ("karate_club_partition", "none_weight_param", "undirected_selfloops", "multigraph")},
 }
-if NETWORKX_VERSION < (3, 3):
-    DIFFERING_TESTS["test_hits.py::test_hits_not_convergent"] = "expects SciPy's exceptions instead of the documented one"
 
 
 class Backend:
