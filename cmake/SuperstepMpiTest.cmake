@@ -39,8 +39,11 @@ if(SUPERSTEP_CCACHE_PROGRAM) # for the tests that build programs as a user does
 endif()
 if(SUPERSTEP_MPI_FLAVOUR STREQUAL mpich)
   list(APPEND SUPERSTEP_TEST_ENVIRONMENT LD_PRELOAD=$<TARGET_FILE:yield_when_idle>
-    UCX_DEBUG_SIGNO=0 # UCX would take SIGHUP for itself
-    UCX_MEM_EVENTS=no UCX_MEM_MMAP_HOOK_MODE=none) # UCX would patch functions that the sanitizers intercept
+    UCX_DEBUG_SIGNO=0) # UCX would take SIGHUP for itself
+endif()
+if(CMAKE_BUILD_TYPE MATCHES "^(Asan|Tsan)$")
+  # UCX would patch functions that the sanitizers intercept. MPICH always loads it, and Open MPI does on several nodes.
+  list(APPEND SUPERSTEP_TEST_ENVIRONMENT UCX_MEM_EVENTS=no UCX_MEM_MMAP_HOOK_MODE=none)
 endif()
 
 set(superstep_sanitizers ${CMAKE_SOURCE_DIR}/scripts/sanitizers)
