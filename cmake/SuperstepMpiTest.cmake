@@ -50,7 +50,8 @@ set(superstep_sanitizers ${CMAKE_SOURCE_DIR}/scripts/sanitizers)
 if(CMAKE_BUILD_TYPE STREQUAL "Asan")
   set(SUPERSTEP_TEST_TIMEOUT_FACTOR 5)
   list(APPEND SUPERSTEP_TEST_ENVIRONMENT
-    # Clang's check for use after return makes tests that throw many exceptions 30 times slower.
+    # The check for use after return makes tests that throw many exceptions 30 to 100 times slower. With Clang it is always
+    # off, and with GCC it is off in test programs that start on several ranks.
     # The leak check can misjudge where a library's thread-local storage lies, and crash (google/sanitizers, issue 1322).
     "ASAN_OPTIONS=detect_leaks=1:detect_stack_use_after_return=$<STREQUAL:${CMAKE_CXX_COMPILER_ID},GNU>:strict_string_checks=1:verify_asan_link_order=0:intercept_tls_get_addr=0:suppressions=${superstep_sanitizers}/asan.supp"
     "LSAN_OPTIONS=suppressions=${superstep_sanitizers}/lsan.supp:print_suppressions=0"
@@ -114,6 +115,9 @@ function(superstep_program_test)
   add_test(NAME ${arg_NAME} ${configurations}
     COMMAND bash ${CMAKE_SOURCE_DIR}/tests/support/run_with_limit.sh ${arg_NAME} ${limit} ${command})
   set(environment ${SUPERSTEP_TEST_ENVIRONMENT} SUPERSTEP_TEST_TARGETS=${targets})
+  if(arg_RANKS GREATER 1)
+    list(TRANSFORM environment APPEND :detect_stack_use_after_return=0 REGEX "^ASAN_OPTIONS=")
+  endif()
   if(arg_TESTS_OF)
     list(TRANSFORM arg_TESTS_OF REPLACE "^.*/" "")
     string(JOIN "," tests_of ${arg_TESTS_OF})
