@@ -132,6 +132,12 @@ def has_ulfm():
     return run("pregel", "degree", "--generate", "chain:n=9", "--on-failure", "shrink", ranks=2, before=ULFM).code == 0
 
 
+@functools.cache
+def has_sanitizer():
+    """Whether a sanitizer's memory counts beside that of the programs."""
+    return re.search(rb"__[at]san_init", (BIN / "pregel").read_bytes()) is not None
+
+
 class CliTest(unittest.TestCase):
     """A test with a temporary directory, self.work."""
 

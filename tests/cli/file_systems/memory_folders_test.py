@@ -4,7 +4,7 @@ import pathlib
 import subprocess
 import tempfile
 
-from superstep_cli import CliTest, Finished, main, run
+from superstep_cli import CliTest, Finished, has_sanitizer, main, run
 
 SMALL = ["degree", "--generate", "er:n=100,edges=200"]
 SPILLING = ["pagerank", "--iterations", 2, "--generate", "er:n=20000,edges=8000000", "--threads", 1, "--memory-limit", "100M"]
@@ -38,6 +38,8 @@ class MemoryFolders(CliTest):
             self.assertEqual(finished.code, 0, str(finished))
 
     def test_tmpdir_in_memory_is_passed_over(self):
+        if has_sanitizer():
+            self.skipTest("a sanitizer's memory alone exceeds the limit")
         finished = self.run_well("pregel", *SPILLING, environment={"TMPDIR": "/dev/shm"})
         self.assertIn("edges are on disk, in /var/tmp:", finished.out)
 

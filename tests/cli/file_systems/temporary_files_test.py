@@ -10,7 +10,7 @@ import unittest
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "released"))
 
 from releases import HAS_PACKAGE, PACKAGE, interpreter
-from superstep_cli import BIN, CliTest, Finished, main, read_json, run
+from superstep_cli import BIN, CliTest, Finished, has_sanitizer, main, run
 
 LIMIT = "--threads 1 --memory-limit"
 DENSE = "pagerank --iterations 2 --generate er:n=20000,edges=6000000"
@@ -36,6 +36,8 @@ class SpillingTest(CliTest):
 
     @classmethod
     def setUpClass(cls):
+        if has_sanitizer():
+            raise unittest.SkipTest("a sanitizer's memory alone exceeds these limits")
         folder = tempfile.TemporaryDirectory(dir="/var/tmp")
         cls.addClassCleanup(folder.cleanup)
         cls.inputs = pathlib.Path(folder.name)
@@ -47,10 +49,8 @@ class SpillingTest(CliTest):
         rows = (f"{r % 7},{r % 11},{r % 2}\n" for r in range(30_000))
         (cls.inputs / "rows.csv").write_text("a,b,label\n" + "".join(rows))
         for job in f"{DENSE} --save-graph prepared", f"{DENSE} {SAVING}":
-            finished = run("pregel", *job.split(), "--metrics", "m.json", cwd=cls.inputs)
+            finished = run("pregel", *job.split(), cwd=cls.inputs)
             assert finished.code == 0, str(finished)
-        if "-fsanitize" in read_json(cls.inputs / "m.json")["stamp"]["build_flags"]:
-            raise unittest.SkipTest("a sanitizer's memory alone exceeds these limits")
 
     def setUp(self):
         self.work, self.temporary = self.inputs / "work", self.inputs / "temporary"

@@ -9,7 +9,7 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "bad_input"))
 
 from refusals import OUTPUTS, RefusalTest  # noqa: E402
-from superstep_cli import main, read_json, run  # noqa: E402
+from superstep_cli import has_sanitizer, main, read_json, run  # noqa: E402
 
 UNITS = {"kB": 1e3, "MB": 1e6, "GB": 1e9}
 
@@ -110,7 +110,7 @@ class DryRun(RefusalTest):
         job = ["pagerank", "--generate", "er:n=200000,edges=3000000", "--iterations", 3, "--metrics", "m.json"]
         self.run_well("pregel", *job, "--quiet", ranks=2, cwd=self.work)
         metrics = read_json(self.work / "m.json")
-        if "-fsanitize" in metrics["stamp"]["build_flags"]:
+        if has_sanitizer():
             self.skipTest("a sanitizer's memory is not ours")
         text = self.dry_run(*job, ranks=2)
         self.assertTrue(0.5 <= metrics["peak_rss_bytes"] / bytes_of(text, "at most") <= 1, text)
@@ -136,6 +136,8 @@ class DryRun(RefusalTest):
 class Limits(RefusalTest):
 
     def test_a_job_that_cannot_fit_is_refused(self):
+        if has_sanitizer():
+            self.skipTest("a sanitizer's memory alone exceeds the limit")
         job = ["wcc", "--generate", "kron:scale=22"]
         self.expect_refusal([*job, *OUTPUTS, "--memory-limit", "300M"], re.compile(
             r"^the job on 4194304 vertices and 67108864 edges needs more memory than its limit of 315 MB for 2 ranks; "
@@ -154,8 +156,7 @@ class Limits(RefusalTest):
 
     def test_ulimit_counts(self):
         small = ["wcc", "--generate", "chain:n=100"]
-        self.run_well("pregel", *small, "--metrics", self.work / "small.json")
-        if "-fsanitize" in read_json(self.work / "small.json")["stamp"]["build_flags"]:
+        if has_sanitizer():
             self.skipTest("a sanitizer reserves terabytes of addresses")
         for option in "-v", "-d":
             limited = ["bash", "-c", f'ulimit {option} 1500000; exec "$@"', "bash"]

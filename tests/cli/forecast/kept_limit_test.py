@@ -7,7 +7,7 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
-from superstep_cli import CliTest, main, read_csv, read_json, run
+from superstep_cli import CliTest, has_sanitizer, main, read_csv, read_json, run
 
 MIB = 2**20
 # The peak of a program that may write no metrics. It is started by a small process, as its peak begins at its parent's.
@@ -21,8 +21,7 @@ class KeptLimit(CliTest):
 
     def setUp(self):
         super().setUp()
-        self.run_well("pregel", "wcc", "--generate", "chain:n=2", "--metrics", "m.json", cwd=self.work)
-        if "-fsanitize" in read_json(self.work / "m.json")["stamp"]["build_flags"]:
+        if has_sanitizer():
             self.skipTest("a sanitizer's memory is not ours")
 
     def attempt(self, job, mebibytes):

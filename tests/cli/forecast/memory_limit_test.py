@@ -8,7 +8,7 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "bad_input"))
 
 from refusals import OUTPUTS, RefusalTest  # noqa: E402
-from superstep_cli import main, read_json, run  # noqa: E402
+from superstep_cli import has_sanitizer, main, read_json, run  # noqa: E402
 
 GRAPH = ["--generate", "kron:scale=19,degree=32"]
 JOBS = ["pagerank --iterations 5", "wcc", "bfs --source 1", "hits --iterations 2"]
@@ -54,7 +54,7 @@ class MemoryLimit(RefusalTest):
         self.assertIn("edges are on disk, in ", out)
         self.assertEqual(found, wanted)
         metrics = read_json(self.work / "m.json")
-        if "-fsanitize" in metrics["stamp"]["build_flags"]:
+        if has_sanitizer():
             self.skipTest("a sanitizer's memory is not ours")
         allowed = limit / RANKS
         self.assertLess(metrics["peak_rss_bytes"], allowed)
@@ -73,7 +73,7 @@ class MemoryLimit(RefusalTest):
             self.assertEqual(*results, job)
             metrics = read_json(self.work / "m.json")
             self.assertGreater(metrics["temporary_bytes_written"], 0, job)
-            if "-fsanitize" not in metrics["stamp"]["build_flags"]:
+            if not has_sanitizer():
                 self.assertLess(metrics["peak_rss_bytes"], 110 * 2**20, job)
 
     def test_edges_between_two_kinds_of_vertices(self):
@@ -86,7 +86,7 @@ class MemoryLimit(RefusalTest):
                           "--metrics", "m.json", cwd=self.work, timeout=120)
             results.add((self.work / "r.txt").read_bytes())
             metrics = read_json(self.work / "m.json")
-            if limit != "off" and "-fsanitize" not in metrics["stamp"]["build_flags"]:
+            if limit != "off" and not has_sanitizer():
                 self.assertLess(metrics["peak_rss_bytes"], 110 * 2**20, threads)
         self.assertEqual(len(results), 1)
 
@@ -106,8 +106,7 @@ class MemoryLimit(RefusalTest):
         between = f"{self.least * 1.05 / 2**20:.0f}M"
         self.expect_refusal(["wcc", *job, "60M"],
                             re.compile(r"^the job needs more memory than its limit of 63 MB for 2 ranks; --memory-limit \d+M would do$"), ranks=(RANKS,))
-        self.run_well("pregel", "wcc", "--generate", "kron:scale=4", "--metrics", "m.json", cwd=self.work)
-        if "-fsanitize" in read_json(self.work / "m.json")["stamp"]["build_flags"]:
+        if has_sanitizer():
             self.skipTest("beside a sanitizer's memory, the edges are within the estimate's error")
         self.expect_refusal(["triangles", *job, between],
                             re.compile(r"would do \(triangles needs edges in memory\)$"), ranks=(RANKS,))

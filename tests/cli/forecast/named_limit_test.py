@@ -9,7 +9,7 @@ import tempfile
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "bad_input"))
 
 from refusals import RefusalTest
-from superstep_cli import main, read_json, run
+from superstep_cli import has_sanitizer, main, read_json, run
 
 ROWS, VERTICES = 600_000, 900_000
 LIMIT_MEBIBYTES = 120
@@ -53,7 +53,7 @@ class NamedLimit(RefusalTest):
         self.assertEqual(found, wanted)
         self.assertIn("edges are on disk, in ", finished.out)
         self.assertGreater(metrics["temporary_bytes_written"], 100e6)
-        if "-fsanitize" not in metrics["stamp"]["build_flags"]:  # whose memory is not ours
+        if not has_sanitizer():
             self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20)
             self.assertGreater(unlimited["peak_rss_bytes"], 1.5 * LIMIT_MEBIBYTES * 2**20)
         return finished
@@ -68,8 +68,7 @@ class NamedLimit(RefusalTest):
         self.assertEqual(list(self.folder.iterdir()), [self.table])
 
     def test_the_allocation_of_slurm_is_the_default(self):
-        _, metrics = self.wanted("wcc")
-        if "-fsanitize" in metrics["stamp"]["build_flags"]:
+        if has_sanitizer():
             self.skipTest("a sanitizer's memory alone exceeds the allocation")
         self.expect_on_disk("wcc", environment={"SLURM_MEM_PER_NODE": str(LIMIT_MEBIBYTES)})
 
@@ -88,7 +87,7 @@ class NamedLimit(RefusalTest):
                           ranks=ranks, cwd=self.work, timeout=120)
             results.add(hashlib.sha1((self.work / output).read_bytes()).digest())
             metrics = read_json(self.work / "m.json")
-            if limit != "off" and "-fsanitize" not in metrics["stamp"]["build_flags"]:
+            if limit != "off" and not has_sanitizer():
                 self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20, ranks)
         self.assertEqual(len(results), 1)
 
@@ -112,7 +111,7 @@ class NamedLimit(RefusalTest):
                 (self.work / output).unlink()
             self.assertEqual(len(results), 1, output)
             metrics = read_json(self.work / "m.json")
-            if "-fsanitize" not in metrics["stamp"]["build_flags"]:
+            if not has_sanitizer():
                 self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20, f"{output}: {finished.err}")
 
     def test_no_limit_falls_between_two_sizes_of_a_table_of_names(self):
@@ -138,7 +137,7 @@ class NamedLimit(RefusalTest):
             runs.append((hashlib.sha1((self.work / "r.csv").read_bytes()).digest(), read_json(self.work / "m.json")))
         (wanted, unlimited), (found, limited) = runs
         self.assertEqual(found, wanted)
-        if "-fsanitize" not in limited["stamp"]["build_flags"]:
+        if not has_sanitizer():
             self.assertTrue(0.5 <= unlimited["peak_rss_bytes"] / estimate <= 1)
             self.assertLess(limited["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20)
 
@@ -176,7 +175,7 @@ class NamedLimit(RefusalTest):
         estimate = float(re.search(r"at most (\d+) MB", text)[1]) * 1e6
         self.assertGreater(int(re.search(r"sbatch --mem=(\d+)M", text)[1]) * 2**20, estimate)
         metrics = self.wanted("wcc")[1]
-        if "-fsanitize" not in metrics["stamp"]["build_flags"]:
+        if not has_sanitizer():
             self.assertTrue(0.5 <= metrics["peak_rss_bytes"] / estimate <= 1, text)
 
 

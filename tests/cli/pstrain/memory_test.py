@@ -5,7 +5,7 @@ import gzip
 import re
 import unittest
 
-from superstep_cli import main, read_csv, run
+from superstep_cli import has_sanitizer, main, read_csv, run
 from tables import TableTest
 
 try:
@@ -21,7 +21,7 @@ MANY_ROWS = "ridge --data synthetic:ridge,rows=20000,test=9,features=500 --gradi
 class MemoryTest(TableTest):
     def setUp(self):
         super().setUp()
-        if "-fsanitize" in self.pstrain("ridge --data synthetic:ridge,rows=9")["stamp"]["build_flags"]:
+        if has_sanitizer():
             self.skipTest("a sanitizer's memory is not ours")
 
     def unlimited(self, job, **options):

@@ -7,7 +7,7 @@ import sys
 import unittest
 
 from columnar_test import HAS_ARROW, pa
-from superstep_cli import BIN, main, read_csv, read_json, run
+from superstep_cli import has_sanitizer, main, read_csv, read_json, run
 from table_testing import TableTest
 
 if pa:
@@ -30,13 +30,9 @@ def long_names(rows, distinct):
 
 class LargeInputs(TableTest):
 
-    @classmethod
-    def setUpClass(cls):
-        cls.has_sanitizer = re.search(rb"__[at]san_init", (BIN / "pregel").read_bytes()) is not None
-
     def measured(self, line, mebibytes=LIMIT_MEBIBYTES):
         """How the job ends under a limit, which it must keep."""
-        if self.has_sanitizer:
+        if has_sanitizer():
             self.skipTest("a sanitizer's memory is not ours")
         finished = run("pregel", *shlex.split(line), "--memory-limit", f"{mebibytes}M", cwd=self.work, before=[sys.executable, "-c", METER])
         self.assertLessEqual(int(finished.out.split()[-1]), mebibytes, str(finished))
