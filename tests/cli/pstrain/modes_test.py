@@ -4,7 +4,7 @@ import os
 import re
 import subprocess
 
-from superstep_cli import AT_ONCE, BIN, REPOSITORY, CliTest, main, read_json, real_data, run, session_directory
+from superstep_cli import AT_ONCE, BIN, REPOSITORY, CliTest, has_sanitizer, main, read_json, real_data, run, session_directory
 
 SMALL = "softmax --data synthetic:softmax,rows=64 --gradients 4"
 
@@ -44,7 +44,8 @@ class Modes(CliTest):
         self.assertEqual(m["resumed"]["parameters_crc32"], m["four_ranks"]["parameters_crc32"])
 
     def test_parallel_training(self):
-        self.run_page("training_data.md", ["--data a9a"])  # files of the reader
+        over_the_limit = ["--memory-limit 200M"] if has_sanitizer() else []
+        self.run_page("training_data.md", ["--data a9a", *over_the_limit])  # a9a is a file of the reader
         self.run_page("gossip.md")
         m = self.run_page("parallel_training.md")
         self.check_spread_models(m)
@@ -53,8 +54,9 @@ class Modes(CliTest):
         self.assertLess(m["pushsum"]["train_loss"], 1.01 * m["optimum"]["train_loss"])
         self.assertGreater(m["gossip"]["train_loss"], 1.2 * m["optimum"]["train_loss"])
         self.assertTrue(m["slow_adpsgd"]["target_reached"] and m["slow_gossip"]["target_reached"])
-        self.assertEqual((m["in_memory"]["streamed"], m["streamed"]["streamed"]), (False, True))
-        self.assertEqual(m["streamed"]["parameters_crc32"], m["in_memory"]["parameters_crc32"])
+        if not over_the_limit:
+            self.assertEqual((m["in_memory"]["streamed"], m["streamed"]["streamed"]), (False, True))
+            self.assertEqual(m["streamed"]["parameters_crc32"], m["in_memory"]["parameters_crc32"])
 
     def test_federated(self):
         m = self.run_page("federated.md", ["digits"] * (real_data() is None))
