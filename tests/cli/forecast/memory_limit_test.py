@@ -13,6 +13,7 @@ from superstep_cli import has_sanitizer, main, read_json, run  # noqa: E402
 GRAPH = ["--generate", "kron:scale=19,degree=32"]
 JOBS = ["pagerank --iterations 5", "wcc", "bfs --source 1", "hits --iterations 2"]
 RANKS = 2
+LIMIT_MEBIBYTES = 290 if has_sanitizer() else 110
 UNITS = {"MB": 1e6, "GB": 1e9}
 
 
@@ -66,7 +67,7 @@ class MemoryLimit(RefusalTest):
             lines.writelines(f"{row * row % 99991} {0 if row % 4 else row % 50021} {row % 7}\n" for row in range(4_000_000))
         for job in "sssp --source 1 --weighted", "degree --weighted --multi-edges sum", "louvain --relabel degree", "cdlp --iterations 2":
             results = []
-            for limit in "off", "110M":
+            for limit in "off", f"{LIMIT_MEBIBYTES}M":
                 self.run_well("pregel", *job.split(), "--graph", "hub.txt", "--memory-limit", limit, "--output", "r.txt", "--metrics",
                               "m.json", "--threads", 2, cwd=self.work, timeout=120)
                 results.append((self.work / "r.txt").read_bytes())
@@ -74,20 +75,20 @@ class MemoryLimit(RefusalTest):
             metrics = read_json(self.work / "m.json")
             self.assertGreater(metrics["temporary_bytes_written"], 0, job)
             if not has_sanitizer():
-                self.assertLess(metrics["peak_rss_bytes"], 110 * 2**20, job)
+                self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20, job)
 
     def test_edges_between_two_kinds_of_vertices(self):
         """The arcs along the edges and those against them have no target in common, and arrive in turns."""
         edges = "".join(f"{row % 50021} {60000 + row * row % 49999}\n" for row in range(1_000_000))
         (self.work / "edges.txt").write_text(16 * edges, encoding="ascii")
         results = set()
-        for limit, threads in ("off", 2), ("110M", 1), ("110M", 32):
+        for limit, threads in ("off", 2), (f"{LIMIT_MEBIBYTES}M", 1), (f"{LIMIT_MEBIBYTES}M", 32):
             self.run_well("pregel", "wcc", "--graph", "edges.txt", "--memory-limit", limit, "--threads", threads, "--output", "r.txt",
                           "--metrics", "m.json", cwd=self.work, timeout=120)
             results.add((self.work / "r.txt").read_bytes())
             metrics = read_json(self.work / "m.json")
             if limit != "off" and not has_sanitizer():
-                self.assertLess(metrics["peak_rss_bytes"], 110 * 2**20, threads)
+                self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20, threads)
         self.assertEqual(len(results), 1)
 
     def test_checkpoints_go_on_with_it(self):
@@ -118,6 +119,8 @@ class MemoryLimit(RefusalTest):
         self.expect_refusal_without_a_disk(["wcc", *job, between], ranks=(1, RANKS))
 
     def test_a_small_graph_gains_nothing_by_the_disk(self):
+        if has_sanitizer():
+            self.skipTest("a sanitizer's memory is not ours")
         out = self.run_well("pregel", "wcc", "--generate", "kron:scale=8", "--memory-limit", "20M", "--dry-run", ranks=1).out
         self.assertRegex(out, r"would be refused: .* needs more memory than its limit of 21 MB; --memory-limit \d\dM would do")
         self.assertNotIn("on disk", out)

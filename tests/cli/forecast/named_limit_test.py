@@ -12,7 +12,7 @@ from refusals import RefusalTest
 from superstep_cli import has_sanitizer, main, read_json, run
 
 ROWS, VERTICES = 600_000, 900_000
-LIMIT_MEBIBYTES = 120
+LIMIT_MEBIBYTES = 300 if has_sanitizer() else 120
 
 
 def name_of(vertex):
@@ -68,8 +68,6 @@ class NamedLimit(RefusalTest):
         self.assertEqual(list(self.folder.iterdir()), [self.table])
 
     def test_the_allocation_of_slurm_is_the_default(self):
-        if has_sanitizer():
-            self.skipTest("a sanitizer's memory alone exceeds the allocation")
         self.expect_on_disk("wcc", environment={"SLURM_MEM_PER_NODE": str(LIMIT_MEBIBYTES)})
 
     def test_a_graph_in_hdf5(self):
@@ -115,6 +113,8 @@ class NamedLimit(RefusalTest):
                 self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20, f"{output}: {finished.err}")
 
     def test_no_limit_falls_between_two_sizes_of_a_table_of_names(self):
+        if has_sanitizer():
+            self.skipTest("a sanitizer's memory is not ours")
         with (self.work / "hashes.csv").open("w", encoding="ascii") as rows:
             rows.write("source,target\n")
             rows.writelines(f"{2 * row:032x},{2 * row + 1:032x}\n" for row in range(1_600_000))
@@ -150,6 +150,8 @@ class NamedLimit(RefusalTest):
         self.expect_on_disk(job, *limited, "--resume", ranks=2)
 
     def test_a_limit_that_is_too_small_names_one_that_works(self):
+        if has_sanitizer():
+            self.skipTest("a sanitizer's memory is not ours")
         for limit in "10M", "45M":
             refused = self.run_well("pregel", "wcc", "--graph", self.table, "--output", "r.csv", "--memory-limit", limit, "--threads", 1,
                                     cwd=self.work, code=2, timeout=120)
