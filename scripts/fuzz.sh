@@ -46,10 +46,10 @@ if [ "$preset" = coverage ]; then
   [ ${#missing[@]} -eq 0 ] || install_packages gcovr "${missing[@]}"
   find "$directory" -name '*.gcda' -delete
 fi
-export ASAN_OPTIONS=detect_leaks=1
+export ASAN_OPTIONS=detect_leaks=1:detect_stack_use_after_return=0 # each refusal throws, which makes that check very slow
 if [ "$mpi_flavour" = mpich ]; then # as in cmake/SuperstepMpiTest.cmake
   build_preset "$preset" yield_when_idle
-  export ASAN_OPTIONS=detect_leaks=1:detect_stack_use_after_return=0:verify_asan_link_order=0 UCX_MEM_EVENTS=no UCX_MEM_MMAP_HOOK_MODE=none
+  export ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0 UCX_MEM_EVENTS=no UCX_MEM_MMAP_HOOK_MODE=none
   export LD_PRELOAD=$directory/tests/support/libyield_when_idle.so
 fi
 export ASAN_OPTIONS=$ASAN_OPTIONS:intercept_tls_get_addr=0:suppressions=$repository/scripts/sanitizers/asan.supp

@@ -16,7 +16,7 @@
 #   chaos-kills     kills under such schedules
 #   simulation      graphs, training and all-reduce on simulated clusters
 #   asan            all tests under AddressSanitizer and UBSan
-#   fuzz            an hour of fuzzing under them
+#   fuzz            ten minutes of each fuzzer under them
 #   fuzz-coverage   which lines of the readers the fuzzer reaches
 #   tsan            the tests with threads under ThreadSanitizer
 #   native-against-portable   both builds give the same bytes
@@ -90,7 +90,7 @@ stage_chaos() { build_preset release && tests/chaos/chaos.py schedules --seeds 2
 stage_chaos_kills() { build_preset release && tests/chaos/chaos.py kills; }
 stage_simulation() { tests/drills/simulation.sh; }
 stage_asan() { scripts/test.sh --preset asan --all; }
-stage_fuzz() { scripts/fuzz.sh --preset asan 400; }
+stage_fuzz() { scripts/fuzz.sh --preset asan 600; }
 stage_fuzz_coverage() { scripts/fuzz.sh --coverage 20; }
 stage_tsan() { scripts/test.sh --preset tsan --all; }
 stage_native_against_portable() { scripts/compare_builds.sh; }
