@@ -50,7 +50,7 @@ set(superstep_sanitizers ${CMAKE_SOURCE_DIR}/scripts/sanitizers)
 if(CMAKE_BUILD_TYPE STREQUAL "Asan")
   set(SUPERSTEP_TEST_TIMEOUT_FACTOR 5)
   list(APPEND SUPERSTEP_TEST_ENVIRONMENT
-    # The check for use after return makes tests that throw many exceptions 30 to 100 times slower. With Clang it is always
+    # The check for use after return makes tests that throw many exceptions over 20 times slower. With Clang it is always
     # off, and with GCC it is off in test programs that start on several ranks.
     # The leak check can misjudge where a library's thread-local storage lies, and crash (google/sanitizers, issue 1322).
     "ASAN_OPTIONS=detect_leaks=1:detect_stack_use_after_return=$<STREQUAL:${CMAKE_CXX_COMPILER_ID},GNU>:strict_string_checks=1:verify_asan_link_order=0:intercept_tls_get_addr=0:suppressions=${superstep_sanitizers}/asan.supp"

@@ -142,6 +142,8 @@ class Limits(RefusalTest):
         self.expect_refusal([*job, *OUTPUTS, "--memory-limit", "300M"], re.compile(
             r"^the job on 4194304 vertices and 67108864 edges needs more memory than its limit of 315 MB for 2 ranks; "
             r"--memory-limit \d+M would do$"), ranks=(2,))
+
+    def test_a_job_that_exceeds_its_host_is_refused(self):
         total = int(re.search(r"MemTotal: +(\d+)", pathlib.Path("/proc/meminfo").read_text()).group(1)) * 1024
         self.expect_refusal(["triangles", "--generate", f"er:n=1000,edges={int(0.9 * total / 8)}", *OUTPUTS],
                             re.compile(r" edges needs more than the [\d.]+ GB of memory that its host has for it; take \d+G"), ranks=(1,))
