@@ -29,7 +29,7 @@ if(NOT superstep_timeout_scale)
 endif()
 set(SUPERSTEP_TEST_TIMEOUT_SCALE ${superstep_timeout_scale} CACHE STRING "Multiplies the time limits of tests; for slow or busy machines")
 set(SUPERSTEP_TEST_PREFIX) # what is put before a test executable
-set(SUPERSTEP_TEST_TIMEOUT_FACTOR 1)
+set(SUPERSTEP_TEST_SLOWDOWN ${SUPERSTEP_TEST_TIMEOUT_SCALE})
 cmake_path(SET superstep_default_data NORMALIZE ${CMAKE_SOURCE_DIR}/../shared/data)
 set(SUPERSTEP_TEST_DATA ${superstep_default_data} CACHE PATH
   "Directory with real graphs; tests that use them are skipped when it does not exist")
@@ -48,7 +48,7 @@ endif()
 
 set(superstep_sanitizers ${CMAKE_SOURCE_DIR}/scripts/sanitizers)
 if(CMAKE_BUILD_TYPE STREQUAL "Asan")
-  set(SUPERSTEP_TEST_TIMEOUT_FACTOR 5)
+  math(EXPR SUPERSTEP_TEST_SLOWDOWN "5 * ${SUPERSTEP_TEST_SLOWDOWN}")
   list(APPEND SUPERSTEP_TEST_ENVIRONMENT
     # The check for use after return makes tests that throw many exceptions over 20 times slower. With Clang it is always
     # off, and with GCC it is off in test programs that start on several ranks.
@@ -57,7 +57,7 @@ if(CMAKE_BUILD_TYPE STREQUAL "Asan")
     "LSAN_OPTIONS=suppressions=${superstep_sanitizers}/lsan.supp:print_suppressions=0"
     "UBSAN_OPTIONS=print_stacktrace=1:halt_on_error=1")
 elseif(CMAKE_BUILD_TYPE STREQUAL "Tsan")
-  set(SUPERSTEP_TEST_TIMEOUT_FACTOR 8)
+  math(EXPR SUPERSTEP_TEST_SLOWDOWN "8 * ${SUPERSTEP_TEST_SLOWDOWN}")
   list(APPEND SUPERSTEP_TEST_ENVIRONMENT
     "TSAN_OPTIONS=suppressions=${superstep_sanitizers}/tsan.supp:ignore_noninstrumented_modules=1:halt_on_error=1")
   # Kernels with many random address bits place libraries where GCC's TSan does not expect them.
@@ -80,7 +80,7 @@ function(superstep_program_test)
   if(NOT arg_TIMEOUT)
     set(arg_TIMEOUT 120)
   endif()
-  math(EXPR limit "${arg_TIMEOUT} * ${SUPERSTEP_TEST_TIMEOUT_FACTOR} * ${SUPERSTEP_TEST_TIMEOUT_SCALE}")
+  math(EXPR limit "${arg_TIMEOUT} * ${SUPERSTEP_TEST_SLOWDOWN}")
   # Only if the limit's own watchdog is itself stuck: on a busy machine a second counts less (run_with_limit.sh).
   math(EXPR backstop "${limit} * 10 + 20")
   set(command ${arg_COMMAND})

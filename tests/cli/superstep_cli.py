@@ -30,7 +30,7 @@ LAUNCHER = shlex.split(os.environ.get(
     "SUPERSTEP_LAUNCHER", "mpirun --oversubscribe --bind-to none --mca mpi_yield_when_idle 1 -n"))
 IS_MPICH = os.environ.get("SUPERSTEP_MPI_FLAVOUR") == "mpich"
 PREFIX = shlex.split(os.environ.get("SUPERSTEP_LAUNCHER_PREFIX", ""))
-SLOWDOWN = int(os.environ.get("SUPERSTEP_TEST_SLOWDOWN", "1"))  # by a sanitizer; it stretches time limits
+SLOWDOWN = int(os.environ.get("SUPERSTEP_TEST_SLOWDOWN", "1"))  # by a sanitizer or a slow machine; it stretches time limits
 # When a rank ends with an error Open MPI's launcher gives the others a second, twice, even if all have gone. No user of a
 # job that is only waited for needs it, nor where signals go to ranks; jobs whose launcher is interrupted do.
 AT_ONCE = {"OMPI_MCA_odls_base_sigkill_timeout": "0", "PRTE_MCA_odls_base_sigkill_timeout": "0"}

@@ -25,14 +25,14 @@ except ImportError:  # Debian's packages are for Debian's own Python
         os.execv("/usr/bin/python3", ["/usr/bin/python3", *sys.argv])
     webdriver = None
 
-from superstep_cli import BIN, IS_MPICH, LAUNCHER, CliTest, main
+from superstep_cli import BIN, IS_MPICH, LAUNCHER, SLOWDOWN, CliTest, main
 from viewed import SOON, free_port, printed_address
 
 BROWSER, DRIVER = shutil.which("chromium"), shutil.which("chromedriver")
 # What starts ranks whose survivors go on, or nothing; `pregel` is then found on its PATH.
 ULFM_LAUNCHER = shlex.split(os.environ.get("SUPERSTEP_ULFM_LAUNCHER", "")) or (LAUNCHER if "ulfm" in LAUNCHER else [])
 # Seconds from an event until the page shows it.
-LIMIT = 2 * float(os.environ.get("SUPERSTEP_TEST_TIMEOUT_SCALE") or 1)
+LIMIT = 2 * SLOWDOWN
 
 
 def process_of_rank(rank, port):

@@ -1,7 +1,6 @@
 """A program with a live view, while it runs."""
 
 import json
-import os
 import re
 import socket
 import subprocess
@@ -9,9 +8,9 @@ import time
 import urllib.error
 import urllib.request
 
-from superstep_cli import BIN, LAUNCHER, PREFIX
+from superstep_cli import BIN, LAUNCHER, PREFIX, SLOWDOWN
 
-SOON = 30 * float(os.environ.get("SUPERSTEP_TEST_TIMEOUT_SCALE") or 1)  # seconds, on a busy machine
+SOON = 30 * SLOWDOWN  # seconds, on a busy machine
 
 
 def free_port():
