@@ -4,7 +4,7 @@
 #   scripts/fuzz.sh [--preset asan] [SECONDS]
 #   scripts/fuzz.sh --coverage [SECONDS]
 #
-# SECONDS (20) are for each fuzzer: edge lists, gzip, vertex files, Matrix Market, METIS, DIMACS, adjacency lists, CSV,
+# SECONDS (20) are for each fuzzer: edge lists, gzip, vertex files, uneven rows, Matrix Market, METIS, DIMACS, adjacency lists, CSV,
 # tables in parts with conditions and times, batches of changes,
 # HDF5, rows of start values, stored graphs, graphs written and read again, models, sparse models, graph networks, tuning tables; a third of it for the
 # checkpoints of each of three strategies of training, a twentieth for the state of each algorithm. A failure names the

@@ -164,6 +164,7 @@ void Table::index_names() {
 
 void Table::use_decimal_commas(std::size_t column) {
   layout_.decimal_commas.push_back(column);
+  if (column >= layout_.columns.size()) return; // the rows of a list may be longer than its first line
   if (Content& seen = layout_.columns[column].seen; seen == Content::text) seen = Content::real;
 }
 

@@ -188,7 +188,8 @@ class Ids(RuleTest):
     def test_a_bipartite_graph_has_the_same_rules(self):
         self.refuse_each(("g.csv", "from,to\nann,NULL\nbob,NULL\n", "'to:NULL' may be a name or a missing value"),
                          ("g.csv", "from,to\nann,7\nbob,007\n", "may be one id"), line="wcc --bipartite")
-        self.expect_each(("g.csv", "from,to\n7,007\n", "from:7:from:7 to:007:from:7", "wcc --bipartite"))
+        self.expect_each(("g.csv", "from,to\n7,007\n", "from:7:from:7 to:007:from:7", "wcc --bipartite"),
+                         ("g.txt", "id\n7 7 5\n", "source:7:source:7 target:7:source:7", "wcc --bipartite --format edgelist"))
 
     def test_two_kinds(self):
         typed = "start_id,start_type,end_id,end_type\n1,Person,2,City\n2,Person,3,City\n"

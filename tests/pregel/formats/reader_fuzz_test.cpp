@@ -207,6 +207,51 @@ TEST_F(ReaderFuzz, names_in_tables) {
   }
 }
 
+/// The number of edges, or the reason for the refusal.
+std::string verdict_on(const core::Communicator& comm, const ReadOptions& options) {
+  try {
+    core::ThreadTeam team(1);
+    const std::uint64_t mine = read_graph(comm, options, team).edges.size();
+    return std::to_string(core::all_reduce_value(comm, mine, core::Reduce::sum));
+  } catch (const core::InputError& error) {
+    return error.what();
+  }
+}
+
+TEST_F(ReaderFuzz, rows_of_any_width_with_any_options) {
+  static constexpr std::array kHeadings{"source", "target", "weight", "time", "id", "km", "#", "directed"};
+  static constexpr std::array kCells{"1", "2", "3", "7", "0,5", "1.5", "-4", "ann", "NA", "2024-01-31", "\"\""};
+  const FuzzBudget budget(world_, 200);
+  for (std::uint64_t round = 0; budget.allows(round); ++round) {
+    core::CounterRandom random(21, round);
+    const auto sometimes = [&] { return random.below(4) == 0; };
+    const char separator = "   \t;"[random.below(5)];
+    const auto row_of = [&](const auto& words, std::uint64_t width) {
+      std::string row;
+      while (width-- > 0)
+        row += std::string(words[random.below(1 + random.below(words.size()))]) + (width == 0 ? '\n' : separator);
+      return row;
+    };
+    std::string text = sometimes() ? "" : row_of(kHeadings, 1 + random.below(4));
+    const std::uint64_t width = 2 + random.below(3);
+    for (std::uint64_t rows = random.below(5); rows > 0; --rows)
+      text += row_of(kCells, sometimes() ? 1 + random.below(5) : width);
+    SCOPED_TRACE("round " + std::to_string(round) + ":\n" + text);
+
+    ReadOptions read{.graph_file = directory_.write(sometimes() ? "graph.csv" : "graph.txt", text),
+                     .was_reported = true};
+    for (bool* const option :
+         {&read.weighted, &read.weights_if_declared, &read.weights_are_lengths, &read.ids_if_declared, &read.skip_nulls,
+          &read.decimal_comma, random.below(2) == 0 ? &read.bipartite : &read.unipartite})
+      *option = sometimes();
+    if (sometimes()) read.header = sometimes() ? TableHeader::no : TableHeader::yes;
+    if (sometimes()) read.ids = IdKind::text;
+    if (sometimes()) read.time_column = "";
+    if (sometimes()) read.columns = {"2", "1", "3"};
+    ASSERT_EQ(verdict_on(world_, read), verdict_on(alone_, read));
+  }
+}
+
 /// A small valid file of a format. Weights are the same at both ends of an edge.
 std::string valid_file_of(GraphFormat format, core::CounterRandom& random) {
   const std::uint64_t n = 1 + random.below(6);

@@ -92,6 +92,11 @@ TEST_F(Tables, have_headers_that_are_no_edges) {
   EXPECT_EQ(read("a.txt", "one two\n1 2\n").edges, (Edges{{1, 2, 1}}));
 }
 
+TEST_F(Tables, that_are_lists_may_be_wider_than_their_header) {
+  EXPECT_EQ(read("a.txt", "source target\n1 2 0,5 x\n2 3 1,5 y\n", weighted()).edges,
+            (Edges{{1, 2, 0.5}, {2, 3, 1.5}}));
+}
+
 TEST_F(Tables, are_divided_by_what_divides_all_lines_alike) {
   EXPECT_EQ(read("a.csv", "1 0 1.0\n0 2 2.5\n", weighted()).edges, (Edges{{0, 2, 2.5}, {1, 0, 1}}));
   EXPECT_EQ(read("a.csv", "\"from, city\";\"to, city\"\n1;2\n2;3\n").edges, (Edges{{1, 2, 1}, {2, 3, 1}}));

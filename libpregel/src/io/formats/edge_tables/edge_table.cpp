@@ -71,7 +71,8 @@ bool has_only_reals(const tables::Layout& layout, std::size_t column) {
 }
 
 IdSpaces spaces_of_columns(const tables::Layout& layout, const EdgeColumns& columns) {
-  if (!layout.has_header) return {"source", "target"};
+  if (!layout.has_header || std::max(columns.source, columns.target) >= layout.columns.size())
+    return {"source", "target"};
   const IdSpaces spaces{layout.columns[columns.source].name, layout.columns[columns.target].name};
   return spaces[0].empty() || spaces[1].empty() || spaces[0] == spaces[1] ? IdSpaces{"source", "target"} : spaces;
 }
