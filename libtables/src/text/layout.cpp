@@ -66,7 +66,7 @@ class LayoutFinder {
     for (std::size_t count = 0; count < std::min(all.size(), kMostTitleLines); ++count) {
       if (begins_like_comment(all[count].text)) continue;
       SampledLines lines(all.begin() + static_cast<std::ptrdiff_t>(count), all.end());
-      if (lines.size() > 1 && is_rule(lines[1].text)) {
+      if (lines.size() > 1 && is_rule(lines[1].text, lines[0].text)) {
         lines[0].end = lines[1].end;
         lines.erase(lines.begin() + 1);
       }
@@ -77,8 +77,10 @@ class LayoutFinder {
     }
   }
 
-  [[nodiscard]] static bool is_rule(std::string_view line) {
-    return line.find_first_of("-=") != line.npos && line.find_first_not_of("-=+|:,; \t") == line.npos;
+  /// Single dashes are cells, unless they underline headings of one letter or stand between Markdown's bars.
+  [[nodiscard]] static bool is_rule(std::string_view line, std::string_view header) {
+    if (line.find_first_of("-=") == line.npos || line.find_first_not_of("-=+|:,; \t") != line.npos) return false;
+    return line.contains("--") || line.contains("==") || line.size() == header.size() || line.starts_with('|');
   }
 
   [[nodiscard]] bool begins_with_header(const SampledLines& lines, std::span<const SampledLine> title) const {

@@ -31,9 +31,14 @@ class Lines(RuleTest):
             ("g.txt", "My network\nsource target\n1 2\n2 3\n", NUMBERS),
             ("g.txt", "from\tto\n----\t--\nann\tbob\nbob\teve\n", ANN),
             ("g.txt", " src | dst \n-----+-----\n 1 | 2\n 2 | 3\n", NUMBERS),
+            ("g.csv", "u,v\n-,-\n1,2\n2,3\n", NUMBERS),
             ("g.txt", "# hi\nsrc dst\nann bob\nbob eve\n", ANN))
         self.write("g.csv", "Export\nwho,whom\nann,bob\nbob,eve\n")
         self.expect("wcc --graph g.csv --columns who,whom", ANN)
+
+    def test_a_row_of_single_dashes_is_no_rule(self):
+        self.write("g.csv", "from,to\n+,-\nann,bob\n")
+        self.expect("wcc --graph g.csv --raw-names", "+:+ -:+ ann:ann bob:ann")
 
     def test_the_first_line(self):
         self.expect_each(

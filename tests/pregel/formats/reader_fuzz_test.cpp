@@ -166,11 +166,12 @@ std::string fuzzed_name(core::CounterRandom& random) {
 }
 
 /// A field as RFC 4180 wants it; quotes that are not needed may be there too. Blanks at the ends belong to it
-/// only within quotes.
+/// only within quotes, and dashes without them may be a rule.
 std::string quoted(const std::string& name, char separator, core::CounterRandom& random) {
   const std::string special = "\"#%" + std::string(1, separator) + (separator == ' ' ? "\t" : "");
   const bool has_margin = tables::is_blank(name.front()) || tables::is_blank(name.back());
-  if (!has_margin && name.find_first_of(special) == std::string::npos && random.below(4) != 0) return name;
+  const bool needs_quotes = has_margin || name.contains("--") || name.find_first_of(special) != std::string::npos;
+  if (!needs_quotes && random.below(4) != 0) return name;
   std::string field = "\"";
   for (const char c : name) field += c == '"' ? "\"\"" : std::string(1, c);
   return field + '"';
