@@ -17,8 +17,7 @@
 #include <array>
 #include <bit>
 #include <cmath>
-
-#include <boost/serialization/vector.hpp>
+#include <vector>
 
 #include "block_sum.hpp"
 #include "centrality/tridiagonal.hpp"
@@ -82,7 +81,15 @@ struct HitsSchedule {
     double first = step == Step::update && position == 0 ? length : -length;
     archive& first;
     length = std::abs(first);
-    if (std::signbit(first)) archive& step& position& matrix& factors;
+    if (!std::signbit(first)) return;
+    archive& step& position;
+    for (std::vector<double>* const reals : {&matrix, &factors}) {
+      std::size_t size = reals->size();
+      archive& size;
+      if constexpr (Archive::is_loading::value) reals->clear();
+      // One by one, so that a damaged size takes no more memory than the archive has.
+      for (std::size_t i = 0; i < size; ++i) archive&(Archive::is_loading::value ? reals->emplace_back() : (*reals)[i]);
+    }
   }
 };
 
