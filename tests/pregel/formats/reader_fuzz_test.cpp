@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "core/error.hpp"
+#include "core/mpi/collectives.hpp"
 #include "core/random.hpp"
 #include "pregel/formats/readers.hpp"
 #include "reader_testing.hpp"
