@@ -80,7 +80,8 @@ class LayoutFinder {
   /// Single dashes are cells, unless they underline headings of one letter or stand between Markdown's bars.
   [[nodiscard]] static bool is_rule(std::string_view line, std::string_view header) {
     if (line.find_first_of("-=") == line.npos || line.find_first_not_of("-=+|:,; \t") != line.npos) return false;
-    return line.contains("--") || line.contains("==") || line.size() == header.size() || line.starts_with('|');
+    const bool underlines_letters = line.size() == header.size() && !line.contains('+');
+    return line.contains("--") || line.contains("==") || underlines_letters || line.starts_with('|');
   }
 
   [[nodiscard]] bool begins_with_header(const SampledLines& lines, std::span<const SampledLine> title) const {

@@ -37,8 +37,9 @@ class Lines(RuleTest):
         self.expect("wcc --graph g.csv --columns who,whom", ANN)
 
     def test_a_row_of_single_dashes_is_no_rule(self):
-        self.write("g.csv", "from,to\n+,-\nann,bob\n")
-        self.expect("wcc --graph g.csv --raw-names", "+:+ -:+ ann:ann bob:ann")
+        for header in "from,to", "u,v":
+            self.write("g.csv", header + "\n+,-\nann,bob\n")
+            self.expect("wcc --graph g.csv --raw-names", "+:+ -:+ ann:ann bob:ann")
 
     def test_the_first_line(self):
         self.expect_each(
