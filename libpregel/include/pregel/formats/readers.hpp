@@ -82,8 +82,8 @@ struct ReadOptions {
                                                         const GraphInput& input);
 
 /// Reads the graph: every rank its share. A vertex file is read first. Throws FileError ("FILE:LINE: reason", the
-/// same on all ranks: the first bad line of the file) or InputError for files that cannot be opened. Collective. `team`
-/// parses on several threads.
+/// same on all ranks) or InputError for files that cannot be opened. Which of several bad lines is named may depend on
+/// the number of ranks. Collective. `team` parses on several threads.
 [[nodiscard]] GraphInput read_graph(const core::Communicator& comm, const ReadOptions& options, core::ThreadTeam& team);
 
 // How large a graph is going to be, before it is read: from a header, or a look at some pieces of the file. For telling
